@@ -1,6 +1,6 @@
 namespace MeshNet.Hocon;
 
-internal enum TokenKind
+public enum TokenKind
 {
     End,
     NewLine,
@@ -33,7 +33,7 @@ internal enum TokenKind
 /// <param name="Kind">The token's type.</param>
 /// <param name="Text">Its content; for punctuation, the text as written.</param>
 /// <param name="Origin">Where it begins.</param>
-internal sealed record Token(TokenKind Kind, string Text, HoconOrigin Origin)
+public sealed record Token(TokenKind Kind, string Text, HoconOrigin Origin)
 {
     /// <summary>How an error message names it.</summary>
     public string Describe() => Kind switch

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Daemon;
-using MeshNet.Node.Cli.Keys;
+using MeshNet.Cli.Keys;
+using MeshNet.Node;
+using MeshNet.Node.Commands;
 
 TokenOptions.HideFromProcessList(args);
 ParseResult asked = CommandTree.Create().Parse(args);

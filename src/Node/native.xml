@@ -160,9 +160,9 @@
     <type fullname="MeshNet.Messages.HostQuestion" />
     <type fullname="MeshNet.Messages.JournalBatch" />
   </assembly>
-  <assembly fullname="meshnet">
-    <type fullname="MeshNet.Node.ActorRuntime.BlockingDispatcherConfigurator" />
-    <type fullname="MeshNet.Node.ActorRuntime.RefusingSerializer" />
-    <type fullname="MeshNet.Node.ActorRuntime.SleepingScheduler" />
+  <assembly fullname="MeshNet.Hosting">
+    <type fullname="MeshNet.Hosting.ActorRuntime.BlockingDispatcherConfigurator" />
+    <type fullname="MeshNet.Hosting.ActorRuntime.RefusingSerializer" />
+    <type fullname="MeshNet.Hosting.ActorRuntime.SleepingScheduler" />
   </assembly>
 </linker>

@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace MeshNet.Architecture.Tests;
 
-/// <summary>Dependencies point down only: Node → Actors, Linux, Hocon → Protocol → Messages.</summary>
+/// <summary>Dependencies point down only, as the diagram of the source map shows.</summary>
 public sealed class Layers
 {
     private static readonly Dictionary<string, string[]> Below = new(StringComparer.Ordinal)
@@ -12,19 +12,25 @@ public sealed class Layers
         ["Hocon"] = [],
         ["Linux"] = ["Messages", "Protocol"],
         ["Actors"] = ["Messages", "Protocol"],
-        ["Node"] = ["Messages", "Protocol", "Hocon", "Linux", "Actors"],
+        ["Contracts"] = ["Protocol"],
+        ["Cli"] = ["Contracts", "Hocon"],
+        ["Hosting"] = ["Actors", "Linux", "Hocon", "Contracts"],
+        ["Docker"] = ["Hosting"],
+        ["Dns"] = ["Docker"],
+        ["Diagnostics"] = ["Hosting"],
+        ["Daemon"] = ["Diagnostics", "Docker"],
+        ["Features"] = ["Daemon", "Dns", "Cli"],
+        ["Node"] = ["Features"],
     };
 
     private static readonly Dictionary<string, string[]> Packages = new(StringComparer.Ordinal)
     {
         ["Linux"] = ["Tmds.LibC"],
         ["Actors"] = ["Akka", "Akka.Cluster", "Akka.Cluster.Tools"],
-        ["Node"] =
-        [
-            "Akka", "Docker.DotNet.Enhanced", "Docker.DotNet.Enhanced.NativeHttp", "Microsoft.Data.Sqlite.Core", "OpenTelemetry",
-            "OpenTelemetry.Exporter.Prometheus.AspNetCore", "QRCoder", "SQLitePCLRaw.provider.sqlite3",
-            "System.CommandLine", "Tmds.LibC",
-        ],
+        ["Cli"] = ["QRCoder", "System.CommandLine"],
+        ["Hosting"] = ["Microsoft.Data.Sqlite.Core", "SQLitePCLRaw.provider.sqlite3"],
+        ["Docker"] = ["Docker.DotNet.Enhanced", "Docker.DotNet.Enhanced.NativeHttp"],
+        ["Daemon"] = ["OpenTelemetry", "OpenTelemetry.Exporter.Prometheus.AspNetCore"],
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];

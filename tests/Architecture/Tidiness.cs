@@ -40,7 +40,7 @@ public sealed class Tidiness
     /// <summary>Its exception would be lost: call <c>Observe</c> or <c>ObserveLoop</c>. Actors cannot reach those, and catch everything instead.</summary>
     [Fact]
     public void No_task_is_discarded() => Assert.DoesNotContain(
-        Repository.Sources("Linux").Concat(Repository.Sources("Node")).SelectMany(Line.Of),
+        Repository.AllSources.Except(Repository.Sources("Actors")).SelectMany(Line.Of),
         line => Regex.IsMatch(line.Code, @"^\s*_ = (Task\.Run|[\w.]+Async)\("));
 
     [Fact]

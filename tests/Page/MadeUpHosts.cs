@@ -4,9 +4,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Events;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Journal;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Page.Tests;

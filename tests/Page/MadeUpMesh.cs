@@ -1,5 +1,5 @@
 using System.Numerics;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Endpoints;

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Expose;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Expose;

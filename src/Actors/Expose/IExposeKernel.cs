@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Expose;
 
 namespace MeshNet.Actors.Expose;
 

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.OverlayRules;
 using static MeshNet.Linux.Bpf.BpfOperation;
 using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;

@@ -2,6 +2,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.OverlayRules;
 
 namespace MeshNet.Linux.Overlay;
 

@@ -1,6 +1,7 @@
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.OverlayRules;
 
 namespace MeshNet.Linux.Overlay;
 

@@ -5,6 +5,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.OverlayRules;
 
 namespace MeshNet.Linux.Overlay;
 

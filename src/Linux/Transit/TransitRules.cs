@@ -1,5 +1,6 @@
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.OverlayRules;
 
 namespace MeshNet.Linux.Transit;
 

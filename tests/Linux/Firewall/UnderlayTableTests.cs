@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.Firewall;

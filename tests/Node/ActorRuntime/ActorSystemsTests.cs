@@ -6,8 +6,8 @@ using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
-using MeshNet.Node.ActorRuntime;
-using MeshNet.Node.Logging;
+using MeshNet.Hosting.ActorRuntime;
+using MeshNet.Hosting.Logging;
 
 namespace MeshNet.Node.Tests.ActorRuntime;
 

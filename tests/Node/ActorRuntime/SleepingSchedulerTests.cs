@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using MeshNet.Node.ActorRuntime;
+using MeshNet.Hosting.ActorRuntime;
 
 namespace MeshNet.Node.Tests.ActorRuntime;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
-using MeshNet.Node.AdminCluster;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.AdminCluster;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.AdminCluster;

@@ -5,8 +5,8 @@ using System.Text.Json.Schema;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Json.Schema;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
+using MeshNet.Daemon.AkkaManagement;
 using MeshNet.Node.Tests.Reference;
 
 namespace MeshNet.Node.Tests.Api;
@@ -16,7 +16,8 @@ internal static class AnswerSchemas
 {
     private const string Place = "#/components/schemas/";
 
-    private static readonly Dictionary<string, JsonTypeInfo> s_types = typeof(ManagementServer).Assembly.GetTypes()
+    private static readonly Dictionary<string, JsonTypeInfo> s_types = Product.Assemblies
+        .SelectMany(assembly => assembly.GetTypes())
         .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)) && IsOfApi(type))
         .Select(type => type.GetProperty("Default", BindingFlags.Public | BindingFlags.Static)!.GetValue(null)!)
         .SelectMany(context => context.GetType().GetProperties()
@@ -63,7 +64,7 @@ internal static class AnswerSchemas
             .Any(attribute => attribute is JsonIgnoreAttribute { Condition: JsonIgnoreCondition.WhenWritingNull }) == true;
 
     private static bool IsOfApi(Type context) =>
-        context.Namespace == typeof(ModelJson).Namespace || context.Namespace!.StartsWith(typeof(ManagementServer).Namespace!, StringComparison.Ordinal);
+        context.Namespace == typeof(ModelJson).Namespace || context.Namespace == typeof(ClusterRoutes).Namespace;
 
     private static bool IsOurs(JsonTypeInfo type) =>
         type.Kind == JsonTypeInfoKind.Object && type.Type.Namespace!.StartsWith(nameof(MeshNet), StringComparison.Ordinal);

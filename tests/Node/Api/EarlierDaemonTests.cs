@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
 
 namespace MeshNet.Node.Tests.Api;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Akka.Event;
-using MeshNet.Node.Api;
-using MeshNet.Node.Events;
+using MeshNet.Daemon.Api;
+using MeshNet.Daemon.Journal;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,14 +1,14 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Bridges;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
-using MeshNet.Node.Events;
-using MeshNet.Node.Expose;
-using MeshNet.Node.Ingress;
-using MeshNet.Node.Lifecycle;
-using MeshNet.Node.Metrics;
-using MeshNet.Node.Paths;
-using MeshNet.Node.Policy;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Journal;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Diagnostics.Probes;
+using MeshNet.Features.Bridges;
+using MeshNet.Features.Clients;
+using MeshNet.Features.Expose;
+using MeshNet.Features.Ingress;
+using MeshNet.Features.Policy;
+using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using MeshNet.Actors.AdminCluster;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Control;
 
 namespace MeshNet.Node.Tests.Api;
 

@@ -1,5 +1,6 @@
 using System.Text;
-using MeshNet.Node.Api;
+using MeshNet.Contracts.Client;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,8 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

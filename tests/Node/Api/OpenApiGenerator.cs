@@ -2,9 +2,10 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MeshNet.Node.Api;
-using MeshNet.Node.Api.AkkaManagement;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
+using MeshNet.Daemon.AkkaManagement;
+using MeshNet.Daemon.Api;
+using MeshNet.Daemon.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
 

@@ -4,7 +4,7 @@ using Microsoft.OpenApi.Reader;
 
 namespace MeshNet.Node.Tests.Api;
 
-/// <summary>src/Node/Api/openapi.json is what the code generates, and describes what is served.</summary>
+/// <summary>src/Daemon/Api/openapi.json is what the code generates, and describes what is served.</summary>
 public sealed class OpenApiTests : IAsyncLifetime
 {
     private static readonly JsonObject s_document = JsonNode.Parse(OpenApiFile.Text)!.AsObject();
@@ -26,7 +26,7 @@ public sealed class OpenApiTests : IAsyncLifetime
 
     [Fact]
     public void The_api_description_is_current() => Assert.True(
-        OpenApiFile.Text == OpenApiGenerator.Generate(_served.Server.Routes), "src/Node/Api/openapi.json is stale: run tests/update-reference");
+        OpenApiFile.Text == OpenApiGenerator.Generate(_served.Server.Routes), "src/Daemon/Api/openapi.json is stale: run tests/update-reference");
 
     public static IEnumerable<object[]> Described => Operations().Select(operation => new object[] { operation.Verb, operation.Path });
 

@@ -2,8 +2,9 @@ using System.Net.Http.Headers;
 using System.Text;
 using Akka.Actor;
 using MeshNet.Actors.Gossip;
-using MeshNet.Node.Api;
-using MeshNet.Node.Configuration;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Api;
+using MeshNet.Hosting.Configuration;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

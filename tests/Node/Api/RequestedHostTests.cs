@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Api;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,4 +1,4 @@
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Control;
 using static MeshNet.Node.Tests.DockerApi.TestMesh;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,8 +1,9 @@
 using System.Net.Http.Headers;
 using Akka.Event;
-using MeshNet.Node.Api;
-using MeshNet.Node.Configuration;
-using MeshNet.Node.Events;
+using MeshNet.Contracts.Client;
+using MeshNet.Daemon.Api;
+using MeshNet.Daemon.Journal;
+using MeshNet.Hosting.Configuration;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

@@ -1,4 +1,4 @@
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Http;
 
 namespace MeshNet.Node.Tests.Api;
 

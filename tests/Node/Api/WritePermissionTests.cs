@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MeshNet.Node.Api;
+using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api;

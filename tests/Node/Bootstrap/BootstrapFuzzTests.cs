@@ -1,6 +1,7 @@
 using System.Text;
-using MeshNet.Node.Bootstrap;
-using MeshNet.Node.Underlay;
+using MeshNet.Daemon.Bootstrap;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Hosting.Configuration;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Bootstrap;

@@ -1,10 +1,10 @@
+using MeshNet.Cli.Keys;
 using MeshNet.Hocon;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Underlay;
 using MeshNet.Linux.Host;
-using MeshNet.Node.Bootstrap;
-using MeshNet.Node.Cli.Keys;
-using MeshNet.Node.Configuration;
 using MeshNet.Node.Tests.Storage;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Tests.Bootstrap;
 

@@ -1,4 +1,5 @@
-using MeshNet.Node.Bootstrap;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Hosting.Configuration;
 using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Node.Tests.Bootstrap;

@@ -1,9 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Doctor;
+using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

@@ -1,5 +1,3 @@
-using MeshNet.Node.Cli;
-
 namespace MeshNet.Node.Tests.Cli;
 
 /// <summary>What the shells' completions ask for: the line up to the cursor, and its length.</summary>

@@ -1,4 +1,3 @@
-using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

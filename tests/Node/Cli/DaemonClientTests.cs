@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using MeshNet.Architecture.Tests;
-using MeshNet.Node.Cli;
 
 namespace MeshNet.Node.Tests.Cli;
 

@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Akka.Event;
-using MeshNet.Node.Api;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Events;
+using MeshNet.Daemon.Api;
+using MeshNet.Daemon.Journal;
 using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Events;
 using MeshNet.Node.Tests.Storage;

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Web;
 using MeshNet.Actors.AdminCluster;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Events;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Journal;
 
 namespace MeshNet.Node.Tests.Cli;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Manual;
+using MeshNet.Cli.Manual;
 
 namespace MeshNet.Node.Tests.Cli;
 

@@ -1,7 +1,6 @@
 using System.Text;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Networks;
-using MeshNet.Node.Contracts;
+using MeshNet.Cli.Networks;
+using MeshNet.Contracts;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Cli;

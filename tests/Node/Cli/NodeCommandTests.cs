@@ -1,6 +1,5 @@
 using System.CommandLine;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Daemon;
+using MeshNet.Node.Commands;
 
 namespace MeshNet.Node.Tests.Cli;
 

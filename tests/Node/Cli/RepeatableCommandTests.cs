@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

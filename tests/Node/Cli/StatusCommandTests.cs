@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Mesh;
 

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
 using MeshNet.Architecture.Tests;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Hosts;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Daemon;
+using MeshNet.Cli.Hosts;
+using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

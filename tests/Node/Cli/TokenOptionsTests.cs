@@ -1,7 +1,6 @@
 using System.CommandLine;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Cli.Keys;
-using MeshNet.Node.Contracts;
+using MeshNet.Cli.Keys;
+using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Cli;

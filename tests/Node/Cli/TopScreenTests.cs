@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using MeshNet.Node.Cli.Top;
-using MeshNet.Node.Contracts;
+using MeshNet.Cli.Top;
+using MeshNet.Contracts;
 
 namespace MeshNet.Node.Tests.Cli;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Node.Clients;
+using MeshNet.Cli.Clients;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Clients;

@@ -1,5 +1,5 @@
 using MeshNet.Hocon;
-using MeshNet.Node.Configuration;
+using MeshNet.Hosting.Configuration;
 
 namespace MeshNet.Node.Tests.Configuration;
 

@@ -2,8 +2,8 @@ using System.Text.RegularExpressions;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Hocon;
-using MeshNet.Node.Configuration;
-using MeshNet.Node.Transport;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Transport;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 

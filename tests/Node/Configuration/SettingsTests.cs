@@ -1,7 +1,7 @@
 using Akka.Event;
 using MeshNet.Hocon;
-using MeshNet.Node.Configuration;
-using MeshNet.Node.Transport;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Transport;
 
 namespace MeshNet.Node.Tests.Configuration;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using MeshNet.Hocon;
-using MeshNet.Node.Configuration;
+using MeshNet.Hosting.Configuration;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Configuration;

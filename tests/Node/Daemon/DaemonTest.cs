@@ -1,5 +1,4 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
+using MeshNet.Contracts;
 
 namespace MeshNet.Node.Tests.Daemon;
 

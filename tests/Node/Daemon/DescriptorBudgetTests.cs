@@ -1,5 +1,5 @@
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Dns;
+using MeshNet.Dns;
+using MeshNet.Hosting.Service;
 
 namespace MeshNet.Node.Tests.Daemon;
 

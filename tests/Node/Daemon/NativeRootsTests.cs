@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using MeshNet.Architecture.Tests;
-using MeshNet.Node.Daemon;
+using MeshNet.Docker.Engine;
 using MeshNet.Node.Tests.Docker;
 
 namespace MeshNet.Node.Tests.Daemon;
@@ -11,7 +11,8 @@ public sealed class NativeRootsTests
     [Fact]
     public void The_native_program_keeps_all_that_Akka_finds_by_name_and_no_more()
     {
-        string[] needed = [.. FoundByName.In(typeof(DaemonHost).Assembly).Select(type => $"{type.FullName!.Replace('+', '/')}, {type.Assembly.GetName().Name}")];
+        string[] needed = [.. Product.Assemblies.SelectMany(FoundByName.In).Distinct()
+            .Select(type => $"{type.FullName!.Replace('+', '/')}, {type.Assembly.GetName().Name}")];
         string[] kept =
         [
             .. from type in Read("native.xml").Descendants("type")
@@ -27,7 +28,7 @@ public sealed class NativeRootsTests
     public void The_native_program_lacks_the_models_of_Docker_that_it_does_not_use_and_no_others()
     {
         string[] unused =
-            [.. UnusedModels.Describers(typeof(DaemonHost).Assembly).Select(method => $"{UnusedModels.SignatureOf(method)} of {method.DeclaringType}")];
+            [.. UnusedModels.Describers(typeof(EngineAdapter).Assembly).Select(method => $"{UnusedModels.SignatureOf(method)} of {method.DeclaringType}")];
         string[] removed =
         [
             .. from method in Read("native.removed.xml").Descendants("method")

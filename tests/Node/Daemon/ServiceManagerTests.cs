@@ -3,8 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Events;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Health;
+using MeshNet.Hosting.Service;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Daemon;

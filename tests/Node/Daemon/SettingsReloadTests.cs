@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
-using MeshNet.Node.ActorRuntime;
-using MeshNet.Node.Configuration;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Logging;
+using MeshNet.Hosting.ActorRuntime;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Logging;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Daemon;

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Node.Dns;
+using MeshNet.Dns;
 
 namespace MeshNet.Node.Tests.Dns;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Node.Dns;
+using MeshNet.Dns;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Dns;

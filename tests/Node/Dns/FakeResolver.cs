@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using MeshNet.Dns;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

@@ -1,10 +1,10 @@
 using System.Text;
 using Akka.Event;
 using MeshNet.Actors.Dns;
+using MeshNet.Dns;
+using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Node.Daemon;
-using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
 using Tmds.Linux;
 

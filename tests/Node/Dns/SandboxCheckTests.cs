@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using MeshNet.Actors.Dns;
-using MeshNet.Node.Dns;
+using MeshNet.Dns;
+using MeshNet.Linux.Dns;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

@@ -1,5 +1,5 @@
+using MeshNet.Dns;
 using MeshNet.Linux.Host;
-using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

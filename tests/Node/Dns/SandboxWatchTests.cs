@@ -1,4 +1,4 @@
-using MeshNet.Node.Dns;
+using MeshNet.Dns;
 
 namespace MeshNet.Node.Tests.Dns;
 

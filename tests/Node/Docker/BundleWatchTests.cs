@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

@@ -1,4 +1,4 @@
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

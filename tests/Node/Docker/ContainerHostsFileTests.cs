@@ -1,4 +1,4 @@
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Docker;

@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Docker;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MeshNet.Actors.Docker;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

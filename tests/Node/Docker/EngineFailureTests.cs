@@ -2,7 +2,7 @@ using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

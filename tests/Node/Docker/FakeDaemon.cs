@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Docker.DotNet;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;
 

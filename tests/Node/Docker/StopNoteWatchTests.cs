@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using MeshNet.Node.Docker;
+using MeshNet.Docker.Engine;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Docker;

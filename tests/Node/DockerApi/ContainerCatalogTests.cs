@@ -1,4 +1,4 @@
-using MeshNet.Node.DockerApi;
+using MeshNet.Docker.Api;
 using static MeshNet.Node.Tests.DockerApi.TestMesh;
 
 namespace MeshNet.Node.Tests.DockerApi;

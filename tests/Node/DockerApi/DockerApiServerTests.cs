@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Akka.Event;
-using MeshNet.Node.Api;
-using MeshNet.Node.Dns;
-using MeshNet.Node.DockerApi;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+using MeshNet.Docker.Api;
+using MeshNet.Hosting.Service;
 using MeshNet.Node.Tests.Storage;
 using static MeshNet.Node.Tests.DockerApi.TestMesh;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using MeshNet.Node.Api;
-using MeshNet.Node.DockerApi;
+using MeshNet.Contracts;
+using MeshNet.Docker.Api;
 using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.DockerApi;

@@ -1,4 +1,5 @@
-using MeshNet.Node.Doctor;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Doctor;
 
 namespace MeshNet.Node.Tests.Doctor;
 

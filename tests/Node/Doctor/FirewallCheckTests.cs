@@ -1,6 +1,7 @@
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
-using MeshNet.Node.Firewall;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Diagnostics.Firewall;
+using MeshNet.Linux.FirewallProbes;
 
 namespace MeshNet.Node.Tests.Doctor;
 

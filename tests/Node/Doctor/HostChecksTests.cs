@@ -1,6 +1,6 @@
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
-using MeshNet.Node.Health;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Doctor;

@@ -1,5 +1,6 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Doctor;
 using MeshNet.Linux.Nftables;
-using MeshNet.Node.Doctor;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Doctor;

@@ -1,7 +1,7 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Doctor;
-using MeshNet.Node.Firewall;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Diagnostics.Firewall;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Doctor;

@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using MeshNet.Node.Driver;
+using MeshNet.Linux.Containers;
 
 namespace MeshNet.Node.Tests.Driver;
 

@@ -1,6 +1,6 @@
+using MeshNet.Features.Driver;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
-using MeshNet.Node.Driver;
 
 namespace MeshNet.Node.Tests.Driver;
 

@@ -1,7 +1,6 @@
 using Akka.Event;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Events;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Journal;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Events;

@@ -1,6 +1,7 @@
 using Akka.Event;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Events;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Events;
+using MeshNet.Daemon.Journal;
 using MeshNet.Node.Tests.Cli;
 using MeshNet.Node.Tests.Storage;
 

@@ -1,4 +1,4 @@
-using MeshNet.Node.Firewall;
+using MeshNet.Linux.Firewall;
 using MeshNet.Node.Tests.Dns;
 
 namespace MeshNet.Node.Tests.Firewall;

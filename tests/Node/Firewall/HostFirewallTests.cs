@@ -1,5 +1,6 @@
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Node.Firewall;
+using MeshNet.Features.GatewayBridge;
+using MeshNet.Linux.FirewallProbes;
 using MeshNet.Node.Tests.GatewayBridge;
 using static MeshNet.Node.Tests.GatewayBridge.GatewayWorld;
 

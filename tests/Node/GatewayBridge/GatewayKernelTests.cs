@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Features.GatewayBridge;
+using MeshNet.Features.Reset;
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
-using MeshNet.Node.GatewayBridge;
-using MeshNet.Node.Lifecycle;
-using MeshNet.Node.Reset;
+using MeshNet.Node.Wiring;
 using static MeshNet.Node.Tests.GatewayBridge.GatewayWorld;
 
 namespace MeshNet.Node.Tests.GatewayBridge;

@@ -1,10 +1,12 @@
 using System.Text;
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Features.GatewayBridge;
 using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Node.GatewayBridge;
 using MeshNet.Node.Tests.Driver;
 
 namespace MeshNet.Node.Tests.GatewayBridge;

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Hosting.ActorRuntime;
+using MeshNet.Hosting.Logging;
+using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
-using MeshNet.Node.ActorRuntime;
-using MeshNet.Node.Health;
-using MeshNet.Node.Logging;
 
 namespace MeshNet.Node.Tests.Health;
 

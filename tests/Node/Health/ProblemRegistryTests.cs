@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using MeshNet.Actors.Health;
-using MeshNet.Node.Health;
+using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Health;
@@ -9,8 +9,8 @@ namespace MeshNet.Node.Tests.Health;
 public sealed class ProblemRegistryTests
 {
     private static IEnumerable<FieldInfo> Declarations =>
-        from layer in new[] { typeof(ProblemType), typeof(Swim), typeof(ProblemBoard), typeof(NetlinkCounters), typeof(ProblemRegistry) }
-        from type in layer.Assembly.GetTypes()
+        from layer in Product.Assemblies
+        from type in layer.GetTypes()
         from member in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
         where member.FieldType.IsAssignableTo(typeof(ProblemType))
         select member;

@@ -1,4 +1,3 @@
-using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Docker;
 
 namespace MeshNet.Node.Tests.Import;

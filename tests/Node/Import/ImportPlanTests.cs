@@ -1,5 +1,5 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Node.Import;
+using MeshNet.Docker.Import;
 
 namespace MeshNet.Node.Tests.Import;
 

@@ -1,4 +1,4 @@
-using MeshNet.Node.Ingress;
+using MeshNet.Features.Ingress;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Tests.Ingress;

@@ -1,7 +1,7 @@
 using System.Text;
 using MeshNet.Actors.Ingress;
+using MeshNet.Features.Ingress;
 using MeshNet.Linux.Links;
-using MeshNet.Node.Ingress;
 using MeshNet.Node.Tests.GatewayBridge;
 using MeshNet.Protocol.Ingress;
 using static MeshNet.Node.Tests.GatewayBridge.GatewayWorld;

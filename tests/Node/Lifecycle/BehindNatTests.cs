@@ -1,8 +1,9 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Api.AkkaManagement;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Lifecycle;
-using MeshNet.Node.Paths;
+using MeshNet.Contracts;
+using MeshNet.Daemon.AkkaManagement;
+using MeshNet.Daemon.Bootstrap;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Lifecycle;
+using MeshNet.Diagnostics.Probes;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Protocol.Paths;
 

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Gossip;
-using MeshNet.Node.Api;
-using MeshNet.Node.Lifecycle;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Lifecycle;
+using MeshNet.Daemon.Mesh;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;

@@ -1,4 +1,4 @@
-using MeshNet.Node.Lifecycle;
+using MeshNet.Daemon.Mesh;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Lifecycle;

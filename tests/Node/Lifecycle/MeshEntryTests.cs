@@ -1,8 +1,8 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Plugin;
-using MeshNet.Node.Api;
-using MeshNet.Node.Lifecycle;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Lifecycle;

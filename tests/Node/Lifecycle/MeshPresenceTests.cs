@@ -1,9 +1,11 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Lifecycle;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Lifecycle;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Hosting.Underlay;
 using MeshNet.Node.Tests.Daemon;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 

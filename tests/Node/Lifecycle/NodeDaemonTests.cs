@@ -2,9 +2,8 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Plugin;
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Lifecycle;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Lifecycle;

@@ -1,5 +1,5 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Lifecycle;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Lifecycle;

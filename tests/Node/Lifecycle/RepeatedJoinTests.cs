@@ -1,4 +1,4 @@
-using MeshNet.Node.Lifecycle;
+using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
 
 namespace MeshNet.Node.Tests.Lifecycle;

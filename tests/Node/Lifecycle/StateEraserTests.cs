@@ -1,6 +1,6 @@
 using System.Reflection;
-using MeshNet.Node.Lifecycle;
-using MeshNet.Node.Storage;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Hosting.Storage;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol;

@@ -2,9 +2,10 @@ using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
-using MeshNet.Node.ActorRuntime;
-using MeshNet.Node.Api;
-using MeshNet.Node.Logging;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Api;
+using MeshNet.Hosting.ActorRuntime;
+using MeshNet.Hosting.Logging;
 
 namespace MeshNet.Node.Tests.Logging;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

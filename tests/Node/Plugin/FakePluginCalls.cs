@@ -1,4 +1,4 @@
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

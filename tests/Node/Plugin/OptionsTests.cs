@@ -1,6 +1,6 @@
 using System.Net.NetworkInformation;
 using System.Text.Json;
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using MeshNet.Actors;
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

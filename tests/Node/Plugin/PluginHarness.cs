@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

@@ -1,4 +1,5 @@
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
+using MeshNet.Hosting.Service;
 using Tmds.Linux;
 
 namespace MeshNet.Node.Tests.Plugin;

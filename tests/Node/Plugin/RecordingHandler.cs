@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MeshNet.Node.Plugin;
+using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
 

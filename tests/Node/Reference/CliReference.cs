@@ -1,6 +1,6 @@
 using System.CommandLine;
-using MeshNet.Node.Cli.Daemon;
-using MeshNet.Node.Cli.Manual;
+using MeshNet.Cli.Manual;
+using MeshNet.Node.Commands;
 
 namespace MeshNet.Node.Tests.Reference;
 

@@ -1,19 +1,13 @@
 using System.Reflection;
 using System.Xml.Linq;
-using MeshNet.Node.Api;
 
 namespace MeshNet.Node.Tests.Reference;
 
 /// <summary>The doc comments of the product's assemblies, from the XML files that the compiler writes beside them.</summary>
 internal static class DocComments
 {
-    private static readonly Assembly s_program = typeof(ManagementServer).Assembly;
-
     /// <summary>By the compiler's id, such as <c>P:Namespace.Type.Property</c>.</summary>
-    private static readonly ILookup<string, (Assembly Assembly, XElement Comment)> s_members = s_program.GetReferencedAssemblies()
-        .Where(name => name.Name!.StartsWith(nameof(MeshNet), StringComparison.Ordinal))
-        .Select(Assembly.Load)
-        .Append(s_program)
+    private static readonly ILookup<string, (Assembly Assembly, XElement Comment)> s_members = Product.Assemblies
         .SelectMany(assembly => XDocument.Load(Path.ChangeExtension(assembly.Location, "xml"), LoadOptions.PreserveWhitespace)
             .Descendants("member").Select(comment => (assembly, comment)))
         .ToLookup(member => member.comment.Attribute("name")!.Value);

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using MeshNet.Architecture.Tests;
-using MeshNet.Node.Health;
+using MeshNet.Node.Wiring;
 
 namespace MeshNet.Node.Tests.Reference;
 

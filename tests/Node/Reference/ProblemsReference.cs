@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
-using MeshNet.Node.Health;
+using MeshNet.Features;
+using MeshNet.Node.Wiring;
 
 namespace MeshNet.Node.Tests.Reference;
 

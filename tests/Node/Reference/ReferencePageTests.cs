@@ -1,9 +1,8 @@
 using System.Text.Json;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Node.AdminCluster;
-using MeshNet.Node.Cli;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.DockerApi;
+using MeshNet.Contracts;
+using MeshNet.Daemon.AdminCluster;
+using MeshNet.Docker.Api;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;

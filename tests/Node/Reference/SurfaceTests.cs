@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Architecture.Tests;
-using MeshNet.Node.Cli;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.Reference;

@@ -1,4 +1,4 @@
-using MeshNet.Node.Storage;
+using MeshNet.Hosting.Storage;
 using MeshNet.Protocol;
 
 namespace MeshNet.Node.Tests.Storage;

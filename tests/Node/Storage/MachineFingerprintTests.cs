@@ -1,5 +1,5 @@
 using MeshNet.Actors.Identity;
-using MeshNet.Node.Storage;
+using MeshNet.Hosting.Storage;
 
 namespace MeshNet.Node.Tests.Storage;
 

@@ -1,4 +1,4 @@
-using MeshNet.Node.Storage;
+using MeshNet.Hosting.Storage;
 using Microsoft.Data.Sqlite;
 
 namespace MeshNet.Node.Tests.Storage;

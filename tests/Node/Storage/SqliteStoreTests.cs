@@ -1,6 +1,6 @@
 using System.Text;
 using MeshNet.Actors.Gossip;
-using MeshNet.Node.Storage;
+using MeshNet.Hosting.Storage;
 using MeshNet.Protocol;
 using Microsoft.Data.Sqlite;
 

@@ -1,6 +1,6 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
-using MeshNet.Node.Storage;
+using MeshNet.Hosting.Storage;
 
 namespace MeshNet.Node.Tests.Storage;
 

@@ -1,5 +1,5 @@
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Trace;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
 
 namespace MeshNet.Node.Tests.Trace;
 

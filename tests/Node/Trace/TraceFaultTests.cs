@@ -1,8 +1,7 @@
 using System.Diagnostics;
+using MeshNet.Contracts;
+using MeshNet.Linux.Dns;
 using MeshNet.Linux.Tests.Overlay;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Dns;
-using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Tests.Trace;
 

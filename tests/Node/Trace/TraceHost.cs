@@ -2,10 +2,10 @@ using Akka.Actor;
 using MeshNet.Actors;
 using MeshNet.Actors.Paths;
 using MeshNet.Actors.Transport;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Features.Paths;
 using MeshNet.Linux.Overlay;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Paths;
-using MeshNet.Node.Trace;
 using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Node.Tests.Trace;

@@ -1,6 +1,5 @@
-using MeshNet.Node.Api;
-using MeshNet.Node.Contracts;
-using MeshNet.Node.Trace;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Node.Tests.Trace;

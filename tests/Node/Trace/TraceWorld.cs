@@ -1,8 +1,9 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Tests.Overlay;
-using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Driver;
-using MeshNet.Node.Trace;
 
 namespace MeshNet.Node.Tests.Trace;
 

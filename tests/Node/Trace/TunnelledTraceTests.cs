@@ -1,8 +1,8 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
 using MeshNet.Linux.Tests.Overlay;
 using MeshNet.Linux.Tests.WireGuard;
-using MeshNet.Node.Contracts;
 using MeshNet.Node.Tests.Driver;
-using MeshNet.Node.Trace;
 using static MeshNet.Linux.Tests.WireGuard.ThreeHosts;
 
 namespace MeshNet.Node.Tests.Trace;

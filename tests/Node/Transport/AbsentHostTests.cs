@@ -1,4 +1,4 @@
-using MeshNet.Node.Transport;
+using MeshNet.Hosting.Transport;
 
 namespace MeshNet.Node.Tests.Transport;
 

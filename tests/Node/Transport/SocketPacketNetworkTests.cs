@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using MeshNet.Actors.Transport;
-using MeshNet.Node.Transport;
+using MeshNet.Hosting.Transport;
 
 namespace MeshNet.Node.Tests.Transport;
 

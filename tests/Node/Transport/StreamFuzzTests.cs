@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using MeshNet.Actors.Transport;
-using MeshNet.Node.Transport;
+using MeshNet.Hosting.Transport;
 using MeshNet.Testing;
-using StreamReader = MeshNet.Node.Transport.StreamReader;
+using StreamReader = MeshNet.Hosting.Transport.StreamReader;
 
 namespace MeshNet.Node.Tests.Transport;
 

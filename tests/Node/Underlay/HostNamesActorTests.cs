@@ -1,6 +1,6 @@
-using MeshNet.Node.Lifecycle;
+using MeshNet.Daemon.Lifecycle;
+using MeshNet.Daemon.Mesh;
 using MeshNet.Node.Tests.Daemon;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Tests.Underlay;
 

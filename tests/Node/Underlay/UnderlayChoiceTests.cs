@@ -1,9 +1,10 @@
+using MeshNet.Contracts;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Underlay;
 using MeshNet.Linux.Host;
-using MeshNet.Node.Api;
-using MeshNet.Node.Configuration;
-using MeshNet.Node.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
-using MeshNet.Node.Underlay;
 
 namespace MeshNet.Node.Tests.Underlay;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Api;
 
 namespace MeshNet.Node.Tests.WebPage;

@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api.AkkaManagement;

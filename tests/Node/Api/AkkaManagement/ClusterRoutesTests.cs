@@ -1,4 +1,4 @@
-using MeshNet.Node.Api;
+using MeshNet.Daemon.Api;
 using MeshNet.Node.Tests.Storage;
 
 namespace MeshNet.Node.Tests.Api.AkkaManagement;

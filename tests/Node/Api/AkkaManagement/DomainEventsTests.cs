@@ -1,6 +1,6 @@
 using System.Text;
-using MeshNet.Node.Api;
-using MeshNet.Node.Api.AkkaManagement;
+using MeshNet.Daemon.AkkaManagement;
+using MeshNet.Daemon.Http;
 using Microsoft.AspNetCore.Http;
 
 namespace MeshNet.Node.Tests.Api.AkkaManagement;

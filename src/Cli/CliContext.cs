@@ -1,0 +1,83 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+
+namespace MeshNet.Cli;
+
+/// <summary>What every command shares: the daemon's socket, and the output format.</summary>
+public sealed class CliContext
+{
+    private const int Failed = 1;
+    private const int Interrupted = 130;
+    private const string DefaultSocket = "/run/meshnet/" + OwnSocket.Name;
+
+    public Option<string> Socket { get; } = new("--socket")
+    {
+        Description = "The daemon's socket, to reach another daemon on this host",
+        Recursive = true,
+        DefaultValueFactory = _ => DefaultSocket,
+    };
+
+    public Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs" };
+
+    /// <summary>Whether a person reads the output. Scripts parse what goes to a pipe or a file, so that keeps its lines and columns.</summary>
+    internal Predicate<TextWriter> IsTerminal { get; init; } = TerminalWriter.IsTerminal;
+
+    public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
+
+    /// <summary>Prints a value as JSON if that was asked for, else by <paramref name="print"/>.</summary>
+    public void Show<T>(ParseResult parsed, T value, JsonTypeInfo<T> type, Action<TextWriter> print)
+    {
+        TextWriter output = parsed.InvocationConfiguration.Output;
+        if (parsed.GetValue(Json))
+        {
+            TerminalWriter.Unfiltered(output).WriteLine(JsonSerializer.Serialize(value, type));
+        }
+        else
+        {
+            print(output);
+        }
+    }
+
+    /// <summary>Runs a command. An error is one line on standard error and exit code 1; Ctrl-C is exit code 130.</summary>
+    public static Func<ParseResult, CancellationToken, Task<int>> Run(Func<ParseResult, CancellationToken, Task> command) =>
+        async (parsed, cancellation) =>
+        {
+            InvocationConfiguration streams = parsed.InvocationConfiguration;
+            (streams.Output, streams.Error) = (new TerminalWriter(streams.Output), new TerminalWriter(streams.Error));
+            try
+            {
+                await command(parsed, cancellation).ConfigureAwait(false);
+                return 0;
+            }
+            catch (CliException error)
+            {
+                return await FailAsync(parsed, error.Message, Failed).ConfigureAwait(false);
+            }
+            catch (Exception error) when (cancellation.IsCancellationRequested && error is OperationCanceledException)
+            {
+                return await FailAsync(parsed, "interrupted: 'meshnet status' shows whether the command took effect", Interrupted).ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                return await FailAsync(parsed, error.Message, Failed).ConfigureAwait(false);
+            }
+            catch (Exception defect)
+            {
+                foreach (string line in $"meshnet: this is a bug in meshnet, please report it: {defect}".Split('\n'))
+                {
+                    await streams.Error.WriteLineAsync(line).ConfigureAwait(false);
+                }
+
+                return Failed;
+            }
+        };
+
+    private static async Task<int> FailAsync(ParseResult parsed, string reason, int exitCode)
+    {
+        await parsed.InvocationConfiguration.Error.WriteLineAsync($"meshnet: {reason}").ConfigureAwait(false);
+        return exitCode;
+    }
+}

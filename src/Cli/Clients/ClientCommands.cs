@@ -1,0 +1,117 @@
+using System.CommandLine;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+
+namespace MeshNet.Cli.Clients;
+
+/// <summary><c>meshnet client add|ls|rm</c>.</summary>
+public static class ClientCommands
+{
+    public static Command Create(CliContext context, Func<ClientKeys> makeKeys) =>
+        new("client", "Let laptops and phones reach containers over WireGuard")
+        {
+            Add(context, makeKeys),
+            List(context),
+            Remove(context),
+        };
+
+    private static Command Add(CliContext context, Func<ClientKeys> makeKeys)
+    {
+        Argument<string> name = new("name");
+        Option<string[]> networks = new("--network") { Description = "A network that it may reach; repeatable", Required = true };
+        Option<string> publicKey = new("--public-key") { Description = "A key made on the device; default: print a new private key" };
+        Option<string> ttl = new("--ttl") { Description = "Remove it after this time, such as 8h or 30d" };
+        Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT]" };
+        Option<bool> qr = new("--qr") { Description = "Also print a QR code, on standard error" };
+        Command command = new("add", "Add a client to this host and print its configuration") { name, networks, publicKey, ttl, endpoint, qr, context.Json };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            ClientKeys? secret = parsed.GetValue(publicKey) is null ? makeKeys() : null;
+            if (secret is null && parsed.GetValue(qr))
+            {
+                throw new CliException("the apps import a QR code only with the private key in it: leave out --qr or --public-key");
+            }
+
+            ClientRequest request = new(
+                parsed.GetValue(name)!,
+                [.. parsed.GetValue(networks)!.SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))],
+                parsed.GetValue(publicKey) ?? secret!.Public,
+                parsed.GetValue(ttl) is { } text ? (int)CliDuration.Parse(ttl.Name, text).TotalSeconds : 0,
+                parsed.GetValue(endpoint) ?? "");
+            using DaemonClient daemon = context.Connect(parsed);
+            ClientConfiguration added = await daemon.PostAsync(
+                ClientPaths.Local, request, RequestJson.Default.ClientRequest, ModelJson.Default.ClientConfiguration, cancellation).ConfigureAwait(false);
+            added = added with { Text = ClientText.File(added, secret?.Private) };
+            context.Show(parsed, added, ModelJson.Default.ClientConfiguration, output => Array.ForEach(added.Text.TrimEnd().Split('\n'), output.WriteLine));
+            if (parsed.GetValue(qr))
+            {
+                TerminalQrCode.Print(TerminalWriter.Unfiltered(parsed.InvocationConfiguration.Error), added.Text);
+            }
+        }));
+        return command;
+    }
+
+    private static Command List(CliContext context)
+    {
+        Command command = new("ls", "List the clients of all hosts") { context.Json };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            ClientRow[] clients = await daemon.GetAsync(ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, cancellation).ConfigureAwait(false);
+            context.Show(parsed, clients, ModelJson.Default.ClientRowArray, output =>
+                Table.Print(output, ["NAME", "HOST", "NETWORKS", "ADDRESSES", "HANDSHAKE", "RECEIVED", "SENT", "EXPIRES"], clients.Select(Cells)));
+        }));
+        return command;
+    }
+
+    private static Command Remove(CliContext context)
+    {
+        Argument<string> name = new("name");
+        Command command = new("rm", "End the access of a client of any host") { name };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            string client = parsed.GetValue(name)!.Trim();
+            if (client.Trim('.').Length == 0)
+            {
+                throw new CliException($"'{client}' is not a client's name: see 'meshnet client ls'");
+            }
+
+            using DaemonClient daemon = context.Connect(parsed);
+            Answer answer = await daemon.DeleteAsync($"{ClientPaths.Local}/{Uri.EscapeDataString(client)}", cancellation).ConfigureAwait(false);
+            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+        }));
+        return command;
+    }
+
+    private static string[] Cells(ClientRow client) =>
+    [
+        client.Name,
+        client.Node,
+        string.Join(", ", client.Networks),
+        string.Join(", ", client.Addresses),
+        client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{Span(DateTime.UtcNow - last)} ago" : "never",
+        Bytes(client.Traffic?.ReceivedBytes),
+        Bytes(client.Traffic?.SentBytes),
+        client.Expires is { } end ? $"in {Span(end - DateTime.UtcNow)}" : "never",
+    ];
+
+    private static string Span(TimeSpan span) => span.TotalSeconds switch
+    {
+        < 120 and var seconds => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(seconds, 0):0} s"),
+        < 2 * 3600 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalMinutes:0} min"),
+        < 2 * 86400 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalHours:0} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{span.TotalDays:0} d"),
+    };
+
+    private static string Bytes(long? bytes) => bytes switch
+    {
+        null => "-",
+        < 1000 => string.Create(CultureInfo.InvariantCulture, $"{bytes} B"),
+        < 1_000_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e3:0.0} kB"),
+        < 1_000_000_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:0.0} MB"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e9:0.0} GB"),
+    };
+}
+
+/// <summary>A client's key pair in base64. The daemon never sees the private key.</summary>
+public sealed record ClientKeys(string Private, string Public);

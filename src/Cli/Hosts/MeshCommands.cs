@@ -1,0 +1,82 @@
+using System.CommandLine;
+using MeshNet.Cli.Keys;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+
+namespace MeshNet.Cli.Hosts;
+
+/// <summary><c>meshnet init</c>, <c>join</c>, <c>leave</c>, <c>token</c>: this host's mesh membership.</summary>
+public static class MeshCommands
+{
+    public static IEnumerable<Command> Create(CliContext context) => [Init(context), MeshJoinCommand.Create(context), Leave(context), TokenCommands.Create(context)];
+
+    internal static Option<string> Advertise() => new("--advertise")
+    {
+        Description = "The address at which other hosts reach this one, or its interface or subnet; default: the source address of the default route",
+        DefaultValueFactory = _ => "",
+    };
+
+    internal static Option<string> AdvertiseExternal() => new("--advertise-external")
+    {
+        Description = "The public IPv4 address of a host behind 1:1 NAT or forwarded ports, or a DNS name for it; the host remembers it",
+        DefaultValueFactory = _ => "",
+    };
+
+    private static Command Init(CliContext context)
+    {
+        Option<string> advertise = Advertise();
+        Option<string> external = AdvertiseExternal();
+        Option<bool> ifNotExists = new("--if-not-exists") { Description = "If this host is in a mesh, change nothing and print the command for that mesh" };
+        Command command = new("init", "Create a new mesh on this host and print the command for the other hosts") { advertise, external, ifNotExists };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            InitRequest request = new(parsed.GetValue(advertise)!, parsed.GetValue(external)!);
+            Answer answer;
+            try
+            {
+                answer = await daemon.PostAsync("/meshnet/init", request, RequestJson.Default.InitRequest, cancellation).ConfigureAwait(false);
+            }
+            catch (CliException) when (parsed.GetValue(ifNotExists))
+            {
+                if (!await MeshJoinCommand.IsMemberAsync(daemon, cancellation).ConfigureAwait(false))
+                {
+                    throw;
+                }
+
+                answer = await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation).ConfigureAwait(false);
+            }
+
+            // Scripts take all of standard output for the join command.
+            string[] lines = answer.Message.Split('\n');
+            parsed.InvocationConfiguration.Output.WriteLine(lines[0]);
+            Array.ForEach(lines[1..], parsed.InvocationConfiguration.Error.WriteLine);
+        }));
+        return command;
+    }
+
+    private static Command Leave(CliContext context)
+    {
+        Command command = new("leave", "Take this host out of its mesh; refused while its containers use the mesh's networks");
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            try
+            {
+                Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
+                parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            }
+            catch (CliException refusal) when (LeaveObstacles.Explain(refusal))
+            {
+                string[] obstacles = await LeaveObstacles.FindAsync(daemon, cancellation).ConfigureAwait(false);
+                if (obstacles.Length < 2)
+                {
+                    throw;
+                }
+
+                throw new CliException($"this host cannot leave yet: {string.Join("; ", obstacles)}");
+            }
+        }));
+        return command;
+    }
+}

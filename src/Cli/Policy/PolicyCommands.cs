@@ -1,0 +1,70 @@
+using System.CommandLine;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+
+namespace MeshNet.Cli.Policy;
+
+/// <summary><c>meshnet policy</c>: containers' allow rules, denied packets, and why a connection is allowed or denied.</summary>
+public static class PolicyCommands
+{
+    public static Command Create(CliContext context) => new("policy", "Show containers' network policies and the packets that they denied")
+    {
+        Listing(context),
+        Explaining(context),
+    };
+
+    private static Command Listing(CliContext context)
+    {
+        Command command = new("ls", "List this host's containers that have a policy, and the packets denied in the last hour") { context.Json };
+        AllHosts hosts = AllHosts.AddTo(command);
+        command.SetAction(CliContext.Run((parsed, cancellation) =>
+            hosts.ListAsync(context, parsed, "policy", ModelJson.Default.PolicyRowArray, Print, cancellation)));
+        return command;
+    }
+
+    private static Command Explaining(CliContext context)
+    {
+        Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
+        Argument<string> to = new("TO") { Description = "Another container on the same network" };
+        Argument<string> port = new("PORT") { Description = "The destination port, such as 5432 or 53/udp" };
+        Command command = new("explain", "Say whether one container may connect to another, and why; exit code 1 if not") { from, to, port, context.Json };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            string pair = $"{Uri.EscapeDataString(parsed.GetRequiredValue(from))}/{Uri.EscapeDataString(parsed.GetRequiredValue(to))}";
+            string path = $"/meshnet/policy/{pair}?port={Uri.EscapeDataString(parsed.GetRequiredValue(port))}";
+            PolicyAnswer answer = await daemon.GetAsync(path, ModelJson.Default.PolicyAnswer, cancellation).ConfigureAwait(false);
+            string verdict = $"{answer.From} {(answer.Allowed ? "may" : "may not")} connect to {answer.To} on {answer.Port}: {answer.Reason}";
+            context.Show(parsed, answer, ModelJson.Sentences.PolicyAnswer, output =>
+            {
+                if (answer.Allowed)
+                {
+                    output.WriteLine(verdict);
+                }
+            });
+            if (!answer.Allowed)
+            {
+                throw new CliException(verdict);
+            }
+        }));
+        return command;
+    }
+
+    private static void Print(TextWriter output, PolicyRow[] rows)
+    {
+        Table.Print(
+            output,
+            ["NETWORK", "CONTAINER", "ALLOWS", "DENIED IN THE LAST HOUR"],
+            rows.Select(row => new[]
+            {
+                row.Network,
+                row.Container,
+                row.LetsIn.IsEmpty ? "nothing" : string.Join(", ", row.LetsIn),
+                string.Join(", ", row.Refused.Select(refused => $"{refused.What} from {refused.From} ({refused.Packets})")),
+            }));
+        if (rows.Any(row => row.DryRun))
+        {
+            output.WriteLine("This is a dry run (meshnet.driver.policy): denied packets are counted but not dropped.");
+        }
+    }
+}

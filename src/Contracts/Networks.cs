@@ -1,0 +1,53 @@
+using System.Text.Json.Serialization;
+
+namespace MeshNet.Contracts;
+
+/// <summary>One line of <c>meshnet network ls</c>.</summary>
+public sealed record NetworkRow(string Id, string Name, string Subnet, uint Vni, int Endpoints, bool Internal, string State, string CreatedOn)
+{
+    private static readonly ImmutableSortedDictionary<string, string> s_none = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Its other IPv4 subnets, if it has several.</summary>
+    public ImmutableArray<string> FurtherSubnets { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Empty for an IPv4-only network.</summary>
+    public string IPv6Subnet { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The ranges for automatic addresses, separated by commas; empty if that is all of each subnet.</summary>
+    public string IPRange { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The gateway of each IPv4 subnet, separated by commas.</summary>
+    public string Gateway { get; init => field = value ?? ""; } = "";
+
+    public ImmutableSortedDictionary<string, string> Labels { get; init => field = value ?? s_none; } = s_none;
+
+    public ImmutableSortedDictionary<string, string> Options { get; init => field = value ?? s_none; } = s_none;
+
+    public ImmutableSortedDictionary<string, string> AuxiliaryAddresses { get; init => field = value ?? s_none; } = s_none;
+}
+
+/// <summary>One line of <c>meshnet endpoint ls</c>.</summary>
+public sealed record EndpointRow(string Id, string Network, string Name, string Address, string Mac, string Node, string Container, string Health)
+{
+    /// <summary>Empty on an IPv4-only network.</summary>
+    public string IPv6Address { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Its host has been declared dead, so <see cref="Health"/> is the last known value.</summary>
+    public bool NodeDead { get; init; }
+
+    /// <summary>The name that tells it from its replicas on other hosts: NAME.HOST. Earlier versions omit it.</summary>
+    public string QualifiedName { get; init => field = value ?? ""; } = "";
+
+    /// <summary>It is the host's own address on an exposed network, not a container's.</summary>
+    public bool IsHost { get; init; }
+
+    /// <summary>It is a WireGuard client's address, not a container's.</summary>
+    public bool IsClient { get; init; }
+
+    /// <summary>Its services on this network, in lower case: from <c>meshnet.service</c>, Compose, <c>--network-alias</c> or <c>names=shared</c>.</summary>
+    public ImmutableArray<string> Services { get; init => field = value.IsDefault ? [] : value; } = [];
+}
+
+/// <summary>One line of <c>meshnet address-space</c>.</summary>
+public sealed record BlockRow(
+    string Block, string Node, ulong Addresses, ulong Used, [property: JsonPropertyName("Resting")] ulong RecentlyReleased, ulong Version, ImmutableArray<string> Reserved);

@@ -1,0 +1,11 @@
+namespace MeshNet.Contracts;
+
+/// <summary>One step of the path.</summary>
+/// <param name="Node">The step's host, where its fault is to be fixed.</param>
+/// <param name="Matter">Such as "path to web".</param>
+/// <param name="Seen">What was observed.</param>
+/// <param name="Fault">Null if the step is healthy.</param>
+public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault)
+{
+    public static TraceStep Of(string node, string matter, string seen, Problem? fault) => new(node, matter, seen, fault is null ? null : Finding.Of(fault));
+}

@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Akka.Event;
+using MeshNet.Actors.Gossip;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Messages;
+
+namespace MeshNet.Daemon.Bootstrap;
+
+/// <summary>Turns the names and addresses of a join into the hosts to try.</summary>
+internal static class JoinContacts
+{
+    /// <summary>Each attempt holds a socket.</summary>
+    private const int ConnectionsAtOnce = 64;
+
+    public static ImmutableArray<SeedName> Parse(string text)
+    {
+        try
+        {
+            return SeedName.ParseList(text);
+        }
+        catch (FormatException error)
+        {
+            throw ControlException.BadRequest($"{error.Message}: give a member of the mesh");
+        }
+    }
+
+    /// <summary>Stores the hosts of a join that has succeeded, which stands even if they cannot be stored.</summary>
+    /// <returns>False if all of them were known.</returns>
+    public static bool Remember(MeshPresence presence, string text, ILoggingAdapter log)
+    {
+        try
+        {
+            return presence.Rows.Remember(Parse(text));
+        }
+        catch (StoreException unwritable)
+        {
+            log.Warning("the hosts that this one joined through were not stored: {0}", unwritable.Message);
+            return true;
+        }
+    }
+
+    /// <summary>A join on a member: it calls those addresses now, and again whenever it is cut off.</summary>
+    public static async Task<string> AlsoTryAsync(MeshPresence presence, string text, ILoggingAdapter log, CancellationToken cancellation)
+    {
+        RunningMesh mesh = presence.Mesh();
+        ImmutableArray<SeedName> names = Parse(text);
+        bool isNew = Remember(presence, text, log);
+        mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
+        string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
+        return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
+            ? $"{joined}. It now calls {Printable.List([.. names.Select(name => name.Text)])} for a minute, and again whenever it is cut off: see 'meshnet node ls'"
+            : $"{joined}, and nothing was changed{(names.IsEmpty ? "" : ". It calls that address once more, in case a host waits there to join")}";
+    }
+
+    /// <summary>Of several addresses, only those that accept connections: a failed join takes seconds to time out and undo.</summary>
+    public static async Task<IPEndPoint[]> ChooseAsync(DaemonContext context, ImmutableArray<SeedName> names, CancellationToken cancellation)
+    {
+        ResolvedSeeds resolved = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, cancellation).ConfigureAwait(false);
+        IPEndPoint[] all = [.. resolved.Addresses];
+        IPEndPoint[] chosen = all.Length == 1 ? all : await ListeningAsync(context.Adapters, all, cancellation).ConfigureAwait(false);
+        string silent = $"no answer from {string.Join<IPEndPoint>(", ", all)}: check that one of them is in a mesh, and that its gossip port is open for UDP and TCP";
+        return chosen.Length > 0 ? chosen
+            : names.IsEmpty ? throw ControlException.BadRequest("no host is given: add the name or address of a member of the mesh")
+            : throw ControlException.Conflict(
+                all.Length == 0 ? $"{resolved.Error}: give the name or address of a member" : $"{resolved.Error}; {silent}".TrimStart(';', ' '), RefusalCode.HostUnreachable);
+    }
+
+    /// <summary>Only a host that is in a mesh, or is joining one, listens on the TCP gossip port.</summary>
+    public static async Task<IPEndPoint[]> ListeningAsync(IMeshAdapters adapters, IPEndPoint[] addresses, CancellationToken cancellation)
+    {
+        foreach (IPEndPoint[] chunk in addresses.Chunk(ConnectionsAtOnce))
+        {
+            SocketError[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.ConnectAsync(address, cancellation))).ConfigureAwait(false);
+            if (answers.Contains(SocketError.Success))
+            {
+                return [.. chunk.Where((_, index) => answers[index] == SocketError.Success)];
+            }
+        }
+
+        return [];
+    }
+}

@@ -1,0 +1,23 @@
+using Akka.Actor;
+using MeshNet.Contracts;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Messages;
+
+namespace MeshNet.Daemon.Control;
+
+/// <summary>What a feature's service may ask of the running mesh.</summary>
+/// <exception cref="ControlException">This host is in no mesh, or a request was refused or timed out.</exception>
+public interface IMeshAccess
+{
+    MeshNetSettings Settings { get; }
+
+    /// <summary>The problems that this host's parts report now.</summary>
+    ImmutableArray<Problem> Problems { get; }
+
+    /// <summary>Sends a request to the replicated state.</summary>
+    Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation);
+
+    /// <param name="whom">Names the actor in the error that a timeout gives.</param>
+    Task<T> AskAsync<TActor, T>(string whom, object question, CancellationToken cancellation)
+        where TActor : ActorBase;
+}

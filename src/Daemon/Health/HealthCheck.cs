@@ -1,0 +1,74 @@
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Http;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Hosting.Service;
+using MeshNet.Linux.Host;
+using MeshNet.Messages;
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Daemon.Health;
+
+/// <summary>
+/// Lists a daemon's problems. Most parts report theirs as they arise; this adds those that are polled, because they follow from the replicated state, which changes far
+/// more often than it is looked at, or from a part that cannot speak for itself, such as a stuck actor.
+/// </summary>
+internal sealed class HealthCheck(DaemonContext context)
+{
+    private readonly ProblemReporter _polled = new(context.System);
+
+    /// <param name="answers">Null while this host is in no mesh.</param>
+    /// <returns>The problems and notices to show.</returns>
+    public ImmutableArray<Problem> Run(ActorAnswers? answers)
+    {
+        Problem?[] daemon =
+        [
+            context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.DockerApi?.Problem, context.Failures?.Problem,
+            DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), RootUser.NamespaceProblem,
+        ];
+        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>());
+        return ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
+    }
+
+    private IEnumerable<Problem?> InMesh(ActorAnswers answers) =>
+    [
+        answers.Missing.IsEmpty
+            ? null
+            : DaemonProblems.Stuck.Raise("", (parts: Printable.List(answers.Missing), seconds: context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture))),
+        .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
+        .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
+        .. answers.View is { } view ? OfView(view) : [],
+        .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
+        .. answers.Key?.Exposures ?? [],
+        .. answers.Key?.Unconfirmed ?? [],
+        answers.Key?.Error,
+    ];
+
+    private static IEnumerable<Problem?> OfStore(GossipStatus gossip) =>
+    [
+        gossip.Quarantine is { } reason ? (gossip.Removed ? MeshProblems.Removed : MeshProblems.Quarantined).Raise("", reason) : null,
+        gossip.StoreError is { } error ? MeshProblems.StoreUnwritable.Raise("", error) : null,
+        .. gossip.Unreadable,
+    ];
+
+    private static IEnumerable<Problem?> OfEpoch(EpochReport epoch, MembershipView members) =>
+    [
+        .. Rows.Epoch(epoch).Removals.Where(removal => !removal.Settled).Select(removal => EpochProblems.RemovalPending.Raise(removal.Name, removal.Describe())),
+        epoch.Voters.Any(voter => members.Members.GetValueOrDefault(voter) is { Status: not MemberStatus.Left }) ? null : EpochProblems.NoVoters.Raise(""),
+    ];
+
+    private IEnumerable<Problem> OfView(MeshView view) =>
+    [
+        .. view.Conflicts,
+        .. Encryption.Problems(view),
+        .. PrivacyProblems.Of(view),
+        .. StoredOptions.Notices(view.Networks.Values),
+        .. from network in view.Networks.Values
+           where context.Settings.Mesh.EncryptsAll && !network.IsEncrypted && !network.Closing
+           select EncryptionProblems.NetworkUnencrypted.Raise(network.Record.Name, network.Record.Name),
+    ];
+}

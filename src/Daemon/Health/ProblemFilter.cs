@@ -1,0 +1,27 @@
+using MeshNet.Actors.Health;
+using MeshNet.Daemon.Control;
+
+namespace MeshNet.Daemon.Health;
+
+/// <summary>Decides which of the reported problems a user sees.</summary>
+public static class ProblemFilter
+{
+    /// <summary>Those that have outlasted their delay and that no other explains, the most severe first, and then the notices that repeat none of them.</summary>
+    public static ImmutableArray<Problem> Shown(ProblemBoard board, ImmutableArray<ProblemCause> causes)
+    {
+        ImmutableArray<OpenProblem> reported = board.Read();
+        // A cause that is still delayed already hides its effects, or they would show first and then be replaced.
+        ILookup<string, string> subjects = reported.ToLookup(open => open.Problem.Type.Code, open => open.Problem.Subject);
+        ILookup<string, ProblemCause> active = causes.Where(cause => subjects.Contains(cause.Cause.Code))
+            .SelectMany(cause => cause.Effects, (cause, effect) => (effect.Code, cause))
+            .ToLookup(pair => pair.Code, pair => pair.cause);
+        Problem[] lasting = [.. reported.Where(open => open.Age >= open.Problem.Type.Delay).Select(open => open.Problem).Distinct()];
+        HashSet<(string, string)> keys = [.. lasting.Select(problem => problem.Key)];
+        return
+        [
+            .. lasting.Concat(board.Notices.Where(notice => !keys.Contains(notice.Key)))
+                .Where(problem => !active[problem.Type.Code].Any(cause => !cause.IsPerSubject || subjects[cause.Cause.Code].Contains(problem.Subject)))
+                .OrderByDescending(problem => problem.Type.Severity),
+        ];
+    }
+}

@@ -1,0 +1,119 @@
+using MeshNet.Contracts;
+using MeshNet.Daemon.Mesh;
+using MeshNet.Diagnostics.Probes;
+using MeshNet.Messages;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Daemon.Lifecycle;
+
+/// <summary>Moves the paths between public addresses into WireGuard, and tells a host that joins how its paths are protected.</summary>
+internal sealed class PathEncryptor(MeshPresence presence)
+{
+    /// <summary>Enough for four handshakes, which WireGuard tries five seconds apart.</summary>
+    private static readonly TimeSpan s_testTime = TimeSpan.FromSeconds(25);
+
+    /// <summary>Enough for two.</summary>
+    private static readonly TimeSpan s_joinTime = TimeSpan.FromSeconds(12);
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    /// <exception cref="ControlException">A tunnel does not work, so no path was changed.</exception>
+    public async Task<string> EncryptAsync(CancellationToken cancellation)
+    {
+        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        PathPrivacy privacy = new HostPaths(view).Privacy;
+        string[] earlier =
+        [
+            .. from host in view.Nodes
+               where !privacy.Follows(host.Key) && view.Nodes.Keys.Any(peer => peer != host.Key && privacy.IsExposed(host.Key, peer))
+               select host.Value.Name,
+        ];
+        string rest = earlier.Length == 0 ? "" : $"; those of {Printable.List([.. earlier])} stay in clear until MeshNet is updated there";
+        if (privacy.Stage >= EncryptionStage.Required)
+        {
+            return $"this mesh already encrypts the paths between public addresses{rest}";
+        }
+
+        EncryptionStage outcome = EncryptionStage.Off;
+        try
+        {
+            await presence.AskAsync<Acknowledged>(new DescribeEncryption(EncryptionStage.Testing), cancellation).ConfigureAwait(false);
+            string[] failures = await UntilNoneAsync(async () => TunnelTest.Failures(await ViewAsync(cancellation).ConfigureAwait(false)), s_testTime, cancellation)
+                .ConfigureAwait(false);
+            outcome = failures.Length == 0
+                ? EncryptionStage.Required
+                : throw ControlException.Conflict($"no path was changed, because {KernelResult.Summary("; ", [.. failures])}", RefusalCode.HostUnreachable);
+        }
+        finally
+        {
+            await presence.AskAsync<Acknowledged>(new DescribeEncryption(outcome), CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return $"the paths between public addresses now use WireGuard{rest}";
+    }
+
+    /// <summary>Lines that follow a successful join. It waits for the tunnels that replace a plain path, because nothing else has tested their port.</summary>
+    /// <param name="timeout">For each answer of the paths actor.</param>
+    public async Task<IEnumerable<string>> JoinNotesAsync(TimeSpan timeout)
+    {
+        string[] failures = await UntilNoneAsync(() => MissingTunnelsAsync(timeout), s_joinTime, CancellationToken.None).ConfigureAwait(false);
+        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        HostPaths paths = new(view);
+        IEnumerable<string> kinds =
+            from host in view.Nodes
+            where host.Key != view.Self
+            orderby host.Value.Name
+            group host.Value.Name by paths.IsPlain(view.Self, host.Key) into same
+            orderby same.Key
+            select $"{(same.Key ? "clear" : "WireGuard")} to {Printable.List([.. same])}";
+
+        // A path on the LAN is found only some seconds after the join, and never between IPv4 and IPv6: a VXLAN device has one family.
+        LocalUnderlay local = presence.Mesh().Underlay.Local;
+        string[] near =
+        [
+            .. from host in view.Nodes
+               where host.Key != view.Self && !paths.IsPlain(view.Self, host.Key) && !local.ClearText.EncryptsAll
+               where host.Value.Vtep.AddressFamily == view.Nodes.GetValueOrDefault(view.Self)?.Vtep.AddressFamily
+               where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
+               select host.Value.Name,
+        ];
+        string change = near.Length == 0 ? "" : $". If {Printable.List([.. near])} is on this LAN, that path soon becomes clear: see 'meshnet node ls'";
+        return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}{change}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
+    }
+
+    private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)
+    {
+        using CancellationTokenSource late = new(limit);
+        while (true)
+        {
+            string[] found = [.. (await find().ConfigureAwait(false)).Distinct()];
+            if (found.Length == 0 || late.IsCancellationRequested)
+            {
+                return found;
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<IEnumerable<string>> MissingTunnelsAsync(TimeSpan timeout)
+    {
+        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        PathPrivacy privacy = new HostPaths(view).Privacy;
+        NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && privacy.Forbids(view.Self, host))];
+        if (peers.Length == 0)
+        {
+            return [];
+        }
+
+        MembershipView members = await presence.MembersAsync(CancellationToken.None).ConfigureAwait(false);
+        PathAnswers answers = await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, CancellationToken.None).ConfigureAwait(false);
+        return
+            from peer in peers
+            let path = answers.Status?.Peers.GetValueOrDefault(peer)
+            where members.Members.GetValueOrDefault(peer)?.Status == MemberStatus.Alive && path is not { IsTunnelled: true, Kind: not PathKind.None }
+            select $"containers cannot reach those on {view.Nodes[peer].Name}: {(path is { Error.Length: > 0 } ? path.Error : "the tunnel is not set up yet")}";
+    }
+
+    private Task<MeshView> ViewAsync(CancellationToken cancellation) => presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
+}

@@ -1,0 +1,33 @@
+using System.Diagnostics;
+using MeshNet.Messages;
+
+namespace MeshNet.Daemon.Mesh;
+
+/// <summary>Remembers when each host stopped being alive in this host's view. One thread feeds it; any may read.</summary>
+public sealed class LastSeen
+{
+    private MembershipView? _view;
+    private volatile ImmutableDictionary<NodeId, long> _lostAt = [];
+
+    /// <summary>Null for a host that is alive, or has not been since this daemon started.</summary>
+    public TimeSpan? Since(NodeId host) => _lostAt.TryGetValue(host, out long at) ? Stopwatch.GetElapsedTime(at) : null;
+
+    /// <param name="view">Null once membership has stopped.</param>
+    public void See(MembershipView? view)
+    {
+        ImmutableDictionary<NodeId, long>.Builder lostAt = ImmutableDictionary.CreateBuilder<NodeId, long>();
+        foreach (Member member in (view?.Members.Values ?? []).Where(member => member.Status != MemberStatus.Alive))
+        {
+            if (_view?.Members.GetValueOrDefault(member.Id) is { Status: MemberStatus.Alive })
+            {
+                lostAt[member.Id] = Stopwatch.GetTimestamp();
+            }
+            else if (_lostAt.TryGetValue(member.Id, out long at))
+            {
+                lostAt[member.Id] = at;
+            }
+        }
+
+        (_view, _lostAt) = (view, lostAt.ToImmutable());
+    }
+}

@@ -1,0 +1,138 @@
+using System.Text;
+using MeshNet.Actors.Gossip;
+using MeshNet.Hosting.Addresses;
+using MeshNet.Messages;
+using MeshNet.Protocol;
+
+namespace MeshNet.Daemon.Mesh;
+
+/// <summary>The state that the daemon persists so that a restart needs no arguments.</summary>
+public sealed class NodeRows(IDurableStore store)
+{
+    /// <limit of="Hosts" beyond="the oldest are forgotten">Names and addresses given to <c>join</c> that a host remembers</limit>
+    private const int ContactsMax = 16;
+
+    private const string Bucket = "node";
+
+    private static readonly byte[] AdvertiseKey = "advertise"u8.ToArray();
+    private static readonly byte[] UnderlayKey = "underlay"u8.ToArray();
+    private static readonly byte[] JoinedKey = "underlay-joined"u8.ToArray();
+    private static readonly byte[] SecondariesKey = "underlay-secondaries"u8.ToArray();
+    private static readonly byte[] PathsKey = "underlay-paths"u8.ToArray();
+    private static readonly byte[] FollowsRouteKey = "underlay-follows-route"u8.ToArray();
+    private static readonly byte[] ExternalFlagKey = "external"u8.ToArray();
+    private static readonly byte[] ExternalKey = "external-resolved"u8.ToArray();
+    private static readonly byte[] ContactsKey = "contacts"u8.ToArray();
+    private static readonly byte[] FoundsKey = "founds"u8.ToArray();
+    private static readonly byte[] ErasableKey = "erasable"u8.ToArray();
+
+    /// <summary>The address given to <c>--advertise</c>, or empty.</summary>
+    public string Advertise => Read(AdvertiseKey) ?? "";
+
+    /// <summary>The last underlay address; null in rows written by an earlier version.</summary>
+    public LastUnderlay? Underlay => Read(UnderlayKey) is { } text && LastUnderlay.Parse(text) is { } last
+        ? last with
+        {
+            Joined = ReadAddresses(JoinedKey).FirstOrDefault(),
+            Secondaries = [.. ReadAddresses(SecondariesKey)],
+            Paths = ReadPaths(last.Paths),
+            FollowsRoute = Read(FollowsRouteKey) is not null,
+        }
+        : null;
+
+    /// <summary>The address or name given to <c>--advertise-external</c>; null for none.</summary>
+    public string? ExternalFlag => Read(ExternalFlagKey);
+
+    /// <summary>The last look-up of this host's public name; null for none.</summary>
+    public ExternalAddress? External => Read(ExternalKey)?.Split(' ') is [var given, var text] && IPAddress.TryParse(text, out IPAddress? address) ? new(given, address) : null;
+
+    /// <summary>The hosts given to <c>join</c>, newest first.</summary>
+    public ImmutableArray<SeedName> Contacts => [.. (Read(ContactsKey) ?? "").Split(' ').Select(SeedName.Parse).OfType<SeedName>()];
+
+    /// <summary>This host created its mesh.</summary>
+    public bool Founds => Read(FoundsKey) is not null;
+
+    /// <summary>An init or join is unfinished, or a leave has finished: the stored state is void, unless other hosts have accepted the join.</summary>
+    public bool IsErasable => Read(ErasableKey) is not null;
+
+    /// <summary>Records an init or join before its identity is created.</summary>
+    public void Begin(string advertise, bool founds, LastUnderlay underlay, ExternalAddress? flag = null) => store.Commit(
+    [
+        .. flag is null ? [] : (StoreWrite[])[new(Bucket, ExternalFlagKey, Encoding.UTF8.GetBytes(flag.Given)), Row(flag)],
+        new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
+        new StoreWrite(Bucket, AdvertiseKey, Encoding.UTF8.GetBytes(advertise)),
+        new StoreWrite(Bucket, FoundsKey, founds ? [1] : null),
+        new StoreWrite(Bucket, ErasableKey, [1]),
+    ]);
+
+    /// <summary>Stores the current underlay address.</summary>
+    public void Remember(LastUnderlay underlay) => store.Commit(
+    [
+        new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
+        new StoreWrite(Bucket, JoinedKey, Encoding.UTF8.GetBytes($"{underlay.Joined}")),
+        new StoreWrite(Bucket, SecondariesKey, Encoding.UTF8.GetBytes(string.Join(' ', underlay.Secondaries))),
+        new StoreWrite(Bucket, PathsKey, underlay.Paths is { } paths ? Encode(paths) : null),
+        new StoreWrite(Bucket, FollowsRouteKey, underlay.FollowsRoute ? [1] : null),
+    ]);
+
+    public void Remember(ExternalAddress external) => store.Commit([Row(external)]);
+
+    /// <returns>False if all of them were known.</returns>
+    public bool Remember(ImmutableArray<SeedName> contacts)
+    {
+        ImmutableArray<SeedName> known = Contacts;
+        if (contacts.Take(ContactsMax).All(known.Contains))
+        {
+            return false;
+        }
+
+        store.Commit([new StoreWrite(Bucket, ContactsKey, Encoding.UTF8.GetBytes(string.Join(' ', contacts.Union(known).Take(ContactsMax).Select(name => name.Text))))]);
+        return true;
+    }
+
+    /// <summary>Commits the init or join, so that it survives a restart.</summary>
+    public void Settle() => store.Commit([new StoreWrite(Bucket, ErasableKey, null)]);
+
+    /// <summary>Commits a leave by marking the state erasable.</summary>
+    public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
+
+    private static StoreWrite Row(ExternalAddress external) => new(Bucket, ExternalKey, Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
+
+    private static byte[] Encode(MeasuredMtus paths)
+    {
+        WireWriter writer = new();
+        paths.Write(writer);
+        return writer.ToArray();
+    }
+
+    /// <param name="smallest">From the row that every version writes. If the two disagree, an earlier version has run since, and that row counts.</param>
+    private MeasuredMtus? ReadPaths(MeasuredMtus? smallest)
+    {
+        if (smallest is null || ReadBytes(PathsKey) is not { } bytes)
+        {
+            return smallest;
+        }
+
+        WireReader reader = new(bytes);
+        MeasuredMtus paths = MeasuredMtus.Read(ref reader);
+        return paths.Smallest == smallest.Widest ? paths : smallest;
+    }
+
+    private IEnumerable<IPAddress> ReadAddresses(byte[] key) =>
+        (Read(key) ?? "").Split(' ').Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>();
+
+    private string? Read(byte[] key) => ReadBytes(key) is { } value ? Encoding.UTF8.GetString(value) : null;
+
+    private byte[]? ReadBytes(byte[] key)
+    {
+        foreach ((byte[] found, byte[] value) in store.Read(Bucket))
+        {
+            if (found.AsSpan().SequenceEqual(key))
+            {
+                return value;
+            }
+        }
+
+        return null;
+    }
+}

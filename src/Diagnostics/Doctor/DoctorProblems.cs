@@ -1,0 +1,183 @@
+using MeshNet.Actors.Paths;
+using MeshNet.Messages;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Diagnostics.Doctor;
+
+/// <summary>What <c>meshnet doctor</c> can find.</summary>
+public static class DoctorProblems
+{
+    public static readonly ProblemType<(string feature, string error, string module)> KernelFeature = new(
+        "kernel-feature-missing", Severity.Critical, "the kernel cannot create a {feature} ({error}), and overlays need it", Remedy.Fix("modprobe {module}"));
+
+    public static readonly ProblemType<(string table, string error, string purpose)> TableRefused = new(
+        "nftables-table-refused", Severity.Critical,
+        "nftables refuses table {table} ({error}), which is needed for {purpose}",
+        Remedy.Steps("install libnftables 0.9.8 or later, and all netfilter modules of the running kernel; after a kernel upgrade, reboot"));
+
+    public static readonly ProblemType<string> NoWireGuard = new(
+        "wireguard-missing", Severity.Notice, "containers of this host cannot be in encrypted networks", Remedy.Steps("{advice}"));
+
+    public static readonly ProblemType<NoValues> NoSystemd = new(
+        "boot-order-unknown", Severity.Notice,
+        "this host was not booted by systemd, so the order of its services is unknown",
+        Remedy.Steps("make sure that 'meshnet node' starts before dockerd"));
+
+    public static readonly ProblemType<NoValues> NoUnit = new(
+        "unit-missing", Severity.Warning,
+        "there is no unit meshnet.service: after a boot the daemon does not run, and dockerd waits 15 s for each call to it",
+        Remedy.Steps("install the units as /usr/share/doc/meshnet/docs/getting-started/install.md says, then 'systemctl enable --now meshnet'"));
+
+    public static readonly ProblemType<NoValues> UnitDisabled = new(
+        "unit-disabled", Severity.Warning, "meshnet.service does not start at boot", Remedy.Fix("systemctl enable meshnet.service"));
+
+    public static readonly ProblemType<NoValues> UnitUnordered = new(
+        "unit-unordered", Severity.Warning,
+        "meshnet.service is not ordered before docker.service: at boot, dockerd waits 15 s for each of its networks and containers fail to start",
+        Remedy.Steps("add Before=docker.service to the unit, then 'systemctl daemon-reload'"));
+
+    public static readonly ProblemType<NoValues> UnitHidesMounts = new(
+        "unit-hides-mounts", Severity.Critical,
+        "the unit gives the daemon its own mount namespace, in which it cannot see Docker's network namespaces",
+        Remedy.Steps("remove PrivateMounts= and ProtectSystem= from the unit, then 'systemctl daemon-reload' and 'systemctl restart meshnet'"));
+
+    public static readonly ProblemType<NoValues> ClockUnsynchronized = new(
+        "clock-unsynchronized", Severity.Notice,
+        "the clock is not synchronized; the mesh does not depend on it, but the hosts' logs are hard to compare",
+        Remedy.Steps("timedatectl set-ntp true; with chrony: chronyc makestep"));
+
+    public static readonly ProblemType<(string host, string offset)> ClockOffset = new(
+        "clock-offset", Severity.Notice,
+        "the clock of {host} is {offset} this host's; the mesh does not depend on it, but their logs are hard to compare",
+        Remedy.Steps("on the host whose clock is wrong (check with 'date'): timedatectl set-ntp true; with chrony: chronyc makestep"));
+
+    public static readonly ProblemType<(string settings, string command)> Networkd = new(
+        "networkd-deletes-routes", Severity.Warning,
+        "systemd-networkd deletes MeshNet's routes whenever it configures a link, because it has {settings} on: ingress, exported bridges, routed networks and narrow "
+            + "paths then lose packets until the daemon restores the routes",
+        Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<string> StaleObjects = new(
+        "stale-objects", Severity.Warning,
+        "left over, not part of any mesh: {objects}",
+        Remedy.Fix("systemctl restart meshnet") with { Advice = "wait 30 s for the daemon to remove them; if they stay, systemctl restart meshnet" });
+
+    public static readonly ProblemType<string> StaleOutsideMesh = new(
+        StaleObjects, "left over, not part of any mesh: {objects}", Remedy.Fix("meshnet reset"));
+
+    public static readonly ProblemType<(string network, string subnet, string other, string otherSubnet, string command)> SubnetOverlap = new(
+        ConflictProblems.HostSubnet,
+        "network {network} ({subnet}) overlaps {other} ({otherSubnet}), which its containers cannot reach",
+        Remedy.Steps("{command}, then create it with another --subnet"));
+
+    public static readonly ProblemType<string> FirewallUntested = new(
+        "firewall-untested", Severity.Warning, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables"));
+
+    public static readonly ProblemType<(string cause, Ports ports, string command)> PortsUntested = new(
+        "ports-untested", Severity.Notice, "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(string cause, int port, string command)> ClientPortUntested = new(
+        "client-port-untested", Severity.Notice, "{cause}, and no client is connected to show that UDP {port} is open", Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(string cause, int port, string command)> PortClosed = new(
+        "port-closed", Severity.Critical, "{cause}, and UDP {port} arrives from no other host", Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(string nat, string hosts, string advice)> NeedsRelay = new(
+        "relay-needed", Severity.Notice, "{nat}; traffic to {hosts} needs a relay", Remedy.Steps("{advice}"));
+
+    public static readonly ProblemType<(string host, string advice)> NoPath = new(
+        PathProblems.NoPath, "containers' packets have no path to {host}", Remedy.Steps("{advice}"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string error, string commands)> GossipTcpBlocked = new(
+        "gossip-tcp-blocked", Severity.Critical,
+        "no TCP connection to {host} ({address}): {error}; large messages do not get through",
+        Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
+
+    public static readonly ProblemType<string> PeerLate = new(
+        "peer-ports-untested", Severity.Notice, "the daemon of {host} did not report in time, so its UDP ports are not fully tested", Remedy.Steps("try again in a moment"));
+
+    public static readonly ProblemType<(string host, string command, int port)> TunnelSilent = new(
+        DataPathProblems.WireGuardBlocked,
+        "{host} does not answer through WireGuard, which carries the packets of encrypted networks",
+        Remedy.Steps("{command}allow UDP {port} in and out on both hosts, and in any firewall between them"));
+
+    public static readonly ProblemType<(string host, string at)> PingsBlocked = new(
+        "pings-blocked", Severity.Warning, "{host} ({at}) does not answer pings, so the MTU of the path is unknown", Remedy.Steps("allow ICMP echo between the hosts"));
+
+    public static readonly ProblemType<(int wanted, string host, int bytes, string advice)> NarrowPath = new(
+        "large-packets-dropped", Severity.Critical,
+        "packets of {wanted} bytes do not reach {host}, but packets of {bytes} do: containers' large packets are dropped in transit",
+        Remedy.Steps("{advice}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> GossipLostInbound = new(
+        "gossip-udp-blocked", Severity.Critical,
+        "UDP {port} from {host} does not arrive here: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
+        Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(int port, string host, string commands)> GossipLostOutbound = new(
+        GossipLostInbound,
+        "UDP {port} from this host does not arrive at {host}: 'meshnet doctor' there tells whether its firewall drops it; if not, check the network between the hosts",
+        Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> GossipDroppedHere = new(
+        GossipLostInbound, "UDP {port} from this host does not arrive at {host}: a firewall rule on this host drops it, which 'nft list ruleset' shows", Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> VxlanLostInbound = new(
+        DataPathProblems.VxlanBlocked,
+        "UDP {port} from {host}, which carries the containers' packets, does not arrive here: 'nft list ruleset' shows the local rules; if none drops it, "
+            + "check the network between the hosts",
+        Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(int port, string host, string commands)> VxlanLostOutbound = new(
+        DataPathProblems.VxlanBlocked,
+        "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: 'meshnet doctor' there tells whether its firewall "
+            + "drops it; if not, check the network between the hosts",
+        Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
+
+    public static readonly ProblemType<(int port, string host, string command)> VxlanDroppedHere = new(
+        DataPathProblems.VxlanBlocked,
+        "UDP {port} from this host, which carries the containers' packets, does not arrive at {host}: a firewall rule on this host drops it, which 'nft list ruleset' shows",
+        Remedy.Fix("{command}"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string status, string advice)> PeerWithoutPath = new(
+        MemberProblems.Unreachable, "{host} ({address}) does not answer gossip datagrams; its status here is {status}", Remedy.Steps("{advice}"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string status, int port, string command)> PeerBehindNatSilent = new(
+        MemberProblems.Unreachable,
+        "{host} ({address}) does not answer gossip datagrams; its status here is {status}",
+        Remedy.Steps("check there that the daemon runs (systemctl status meshnet), and that both hosts reach UDP {port} of an open host; if it is gone for good, run "
+            + "'{command}'"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string status, Ports ports)> PeerAnswersTcp = new(
+        MemberProblems.Unreachable,
+        "{host} ({address}) does not answer gossip datagrams; its status here is {status}. It accepts TCP connections, so a firewall drops UDP, or its daemon "
+            + "hangs",
+        Remedy.Steps("allow {ports} in and out on both hosts, and in any firewall between them"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string status, string error, Ports ports)> PeerAnswersPings = new(
+        MemberProblems.Unreachable,
+        "{host} ({address}) does not answer gossip datagrams; its status here is {status}. It answers pings, but not TCP ({error}), so its daemon is down or a "
+            + "firewall is in between",
+        Remedy.Steps("check there that the daemon runs (systemctl status meshnet), then allow {ports} in and out on both hosts, and in any firewall between them"));
+
+    public static readonly ProblemType<(string host, IPEndPoint address, string status, string command)> PeerOff = new(
+        MemberProblems.Unreachable,
+        "{host} ({address}) does not answer gossip datagrams; its status here is {status}. It answers neither pings nor TCP, so it is off or cut off",
+        Remedy.Steps("switch it on and check its network; if it is gone for good, run '{command}'"));
+
+    public static readonly ProblemType<string> DaemonUnavailable = new("daemon-unavailable", Severity.Critical, "{error}", Remedy.Inspect("systemctl status meshnet"))
+    {
+        MessageHasAdvice = true,
+        Help = "Start the daemon if it is stopped. If it is running, read its log with `journalctl -u meshnet`. The checks that need its answer were skipped.",
+    };
+
+    /// <summary>Those with a code of their own. The others say more about a problem that the daemon reports too.</summary>
+    public static ImmutableArray<ProblemType> All { get; } =
+    [
+        KernelFeature, TableRefused, NoWireGuard, NoSystemd, NoUnit, UnitDisabled, UnitUnordered, UnitHidesMounts, ClockUnsynchronized, ClockOffset, Networkd,
+        StaleObjects, FirewallUntested, PortsUntested, PortClosed, NeedsRelay, GossipTcpBlocked, PeerLate, PingsBlocked, NarrowPath, GossipLostInbound,
+        ClientPortUntested, DaemonUnavailable,
+    ];
+}

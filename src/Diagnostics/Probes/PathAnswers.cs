@@ -1,0 +1,54 @@
+using MeshNet.Actors.MeshNode;
+using MeshNet.Contracts;
+using MeshNet.Hosting.ActorRuntime;
+using MeshNet.Messages;
+
+namespace MeshNet.Diagnostics.Probes;
+
+/// <summary>What the actors know of this host's paths to the others; null for an actor that did not answer in time.</summary>
+public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
+{
+    public static readonly PathAnswers None = new(null, null);
+
+    public static async Task<PathAnswers> GatherAsync(MeshNodeParts parts, TimeSpan timeout, CancellationToken cancellation)
+    {
+        Inquiry inquiry = new(timeout, cancellation);
+        Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the transport", parts.Transport, new GetPaths());
+        Task<RoundTrips?> gossip = inquiry.AskAsync<RoundTrips>("the failure detector", parts.Membership, new GetRoundTrips());
+        await Task.WhenAll(status, gossip).ConfigureAwait(false);
+        return new(await status.ConfigureAwait(false), await gossip.ConfigureAwait(false));
+    }
+
+    /// <summary>Where plain VXLAN to another member goes; null if the pair is not plain, because its address may then be that of some other machine at this site.</summary>
+    public static IPAddress? PlainAddress(MeshView view, MembershipView members, Member peer)
+    {
+        HostPaths paths = new(view);
+        // A host's claim says that it is behind NAT a moment before its record does.
+        bool needsLink = peer.IsOutboundOnly || members.Members.GetValueOrDefault(members.Self)?.IsOutboundOnly == true;
+        return needsLink && paths.LinkBetween(view.Self, peer.Id) is null ? null
+            : HasRecords(view, peer.Id) ? (paths.To(peer.Id) as VxlanRoute.Plain)?.Vtep
+            : needsLink ? null : peer.Address.Address;
+    }
+
+    /// <summary>The path to another member. Without the transport's answer, it has only what the replica says.</summary>
+    public PathSummary To(MeshView view, MembershipView members, Member peer)
+    {
+        if (Status?.Peers.GetValueOrDefault(peer.Id) is not { } path)
+        {
+            return HasRecords(view, peer.Id) && new HostPaths(view).To(peer.Id) is VxlanRoute.None none ? new(PathSummary.None, Tunnelled: false, "", null, none.Reason)
+                : PlainAddress(view, members, peer) is null ? new("", Tunnelled: true, "", null, "")
+                : new("", Tunnelled: false, "", Milliseconds(GossipTo(peer)), "");
+        }
+
+        string relay = path.Relay is { } id ? view.Nodes.GetValueOrDefault(id)?.Name ?? id.ToShortString() : "";
+        TimeSpan? roundTrip = path.Kind == PathKind.None ? null : path.IsTunnelled ? path.RoundTrip : GossipTo(peer);
+        return new(path.Kind.ToString().ToLowerInvariant(), path.IsTunnelled, relay, Milliseconds(roundTrip), path.Error);
+    }
+
+    internal static bool HasRecords(MeshView view, NodeId peer) => view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(peer);
+
+    private static double? Milliseconds(TimeSpan? time) => time is { } known ? Math.Round(known.TotalMilliseconds, 3) : null;
+
+    /// <summary>The last round trip of a host that has stopped answering says nothing about the present.</summary>
+    private TimeSpan? GossipTo(Member peer) => peer.Status == MemberStatus.Alive && Gossip is not null && Gossip.Members.TryGetValue(peer.Id, out TimeSpan time) ? time : null;
+}

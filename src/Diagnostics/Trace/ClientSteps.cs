@@ -1,0 +1,22 @@
+using MeshNet.Contracts;
+
+namespace MeshNet.Diagnostics.Trace;
+
+/// <summary>The steps of a trace whose end is a WireGuard client instead of a container.</summary>
+internal static class ClientSteps
+{
+    /// <summary>The step between the device and its host.</summary>
+    public static TraceStep Tunnel(TraceHalf half, TraceClient client)
+    {
+        string name = half.Own.Name;
+        Problem? fault = !client.IsConfigured ? TraceProblems.ClientNotConfigured.Raise(name, name)
+            : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port: client.Port))
+            : EndpointCheck.Port(half);
+        return TraceStep.Of(half.Node, name, $"WireGuard client {half.Own.Address}, connected from {client.Endpoint}", fault);
+    }
+
+    /// <summary>No ping can be sent from the device, so the container's pings test both directions, and the policy is read from the replica.</summary>
+    public static IEnumerable<TraceStep> Policy(TraceHalf? from, TraceHalf? to) => from?.Client is not null && (to?.Own ?? from.Peer).RefusesPings
+        ? [TraceStep.Of(from.Node, $"policy of {from.Peer.Name}", "", TraceProblems.PingsDenied.Raise(from.Peer.Name, (peer: from.Peer.Name, container: from.Own.Name)))]
+        : [];
+}

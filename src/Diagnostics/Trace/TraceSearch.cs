@@ -1,0 +1,162 @@
+using MeshNet.Contracts;
+using MeshNet.Messages;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Diagnostics.Trace;
+
+/// <summary>Resolves a trace's two containers by name, alias, <c>name.network</c>, address or id prefix.</summary>
+public static class TraceSearch
+{
+    /// <summary>A shorter prefix could be an ordinary word.</summary>
+    private const int IdDigitsMin = 8;
+
+    private const int ListedMax = 10;
+
+    /// <summary>Like <see cref="Find"/>, but the destination may be a virtual IP, by name or address.</summary>
+    /// <exception cref="ControlException">As there, or the virtual IP has no backend.</exception>
+    public static TraceEnds FindEnds(MeshView view, string from, string to)
+    {
+        Found[] starts = Matches(view, from);
+        (NetworkView Network, string Name, uint Address)[] reserved =
+        [
+            .. from network in view.Networks.Values
+               where !network.IsIpamOnly
+               from auxiliary in network.Record.Excluded
+               where to == Ipv4.ToText(auxiliary.Address) || IsName(to, auxiliary.Name, network)
+               select (network, auxiliary.Name, auxiliary.Address),
+        ];
+        if (reserved.SelectMany(one => starts.Where(start => start.Network.Id == one.Network.Id), (one, start) => (one, start)).ToArray() is not [var (vip, client)])
+        {
+            // The errors for a client that is ambiguous or on another network list the backends, which are found by name.
+            return Find(view, from, reserved is [var only] ? $"{only.Name}.{only.Network.Record.Name}" : to).Show(view);
+        }
+
+        ImmutableArray<uint> addresses = new NetworkNames(vip.Network).VirtualIps.FirstOrDefault(one => one.Address == vip.Address)?.Containers ?? [];
+        TraceEnds[] pairs =
+        [
+            .. from endpoint in vip.Network.Endpoints.Values
+               where endpoint.HasAddress && addresses.Contains(endpoint.Address) && endpoint.Id != client.Endpoint.Id
+               orderby endpoint.Name
+               select new TracePair(vip.Network, client.Endpoint, endpoint).Show(view),
+        ];
+        string address = Ipv4.ToText(vip.Address);
+        return pairs.Length > 0
+            ? pairs[0] with { VirtualIp = new(address, [.. pairs.Select(pair => pair.To)]) }
+            : throw ControlException.Conflict(
+                $"{address} is reserved as the virtual IP of {vip.Name}, but no {(addresses.IsEmpty ? "" : "other ")}running container has that name. "
+                + ShellCommand.Of($"Start one with: --network {vip.Network.Record.Name} --network-alias {vip.Name}"),
+                RefusalCode.Missing);
+    }
+
+    /// <exception cref="ControlException">No pair matches, or several do; the message lists candidates.</exception>
+    public static TracePair Find(MeshView view, string from, string to)
+    {
+        Found[] starts = Matches(view, from);
+        Found[] ends = Matches(view, to);
+        (Found From, Found To)[] pairs =
+        [
+            .. from start in starts
+               from end in ends
+               where start.Network.Id == end.Network.Id && start.Endpoint.Id != end.Endpoint.Id
+               select (start, end),
+        ];
+        return pairs switch
+        {
+            [var pair] => new(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint),
+            [] => throw NoPair(view, (from, starts), (to, ends)),
+            _ => throw ControlException.Conflict(
+                $"'{from}' and '{to}' match several containers or networks: {List(pairs.SelectMany(pair => new[] { pair.From, pair.To }))}. Name them like that, or by address",
+                RefusalCode.Ambiguous),
+        };
+    }
+
+    private static Found[] Matches(MeshView view, string text)
+    {
+        Found[] all = [.. All(view)];
+        Found[] called = [.. all.Where(found => found.IsCalled(text))];
+        return called.Length > 0 || text.Length < IdDigitsMin ? called : [.. all.Where(found => found.HasId(text))];
+    }
+
+    private static IEnumerable<Found> All(MeshView view) => All(view, HostLabels.Of(view));
+
+    private static IEnumerable<Found> All(MeshView view, HostLabels hosts) =>
+        from network in view.Networks.Values
+        where !network.IsIpamOnly
+        from endpoint in network.Endpoints.Values
+        orderby endpoint.Name, network.Record.Name
+        select new Found(network, endpoint, hosts);
+
+    private static ControlException NoPair(MeshView view, (string Text, Found[] Matches) from, (string Text, Found[] Matches) to)
+    {
+        foreach ((string text, Found[] matches) in new[] { from, to })
+        {
+            if (matches.Length == 0)
+            {
+                return Stopped(view, text) ?? ControlException.NotFound($"no running container on the mesh's networks is '{text}'; {Candidates(view, text)}");
+            }
+        }
+
+        return from.Matches is [var one] && to.Matches is [var other] && one.Endpoint.Id == other.Endpoint.Id
+            ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are the same container: name two")
+            : ControlException.Conflict(
+                $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
+                + (from.Matches[0].Endpoint.IsClient
+                    ? ShellCommand.Of($"Connect one to the other's: docker network connect {from.Matches[0].Network.Record.Name} {to.Matches[0].Name}")
+                    : ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}")),
+                RefusalCode.BadArgument);
+    }
+
+    /// <summary>A stopped container has no endpoint, but its host still reports its use of the network.</summary>
+    private static ControlException? Stopped(MeshView view, string text)
+    {
+        foreach (NetworkView network in view.Networks.Values.Where(network => !network.IsIpamOnly))
+        {
+            foreach ((NodeId owner, NetworkUse use) in network.Uses)
+            {
+                if (use.Containers.FirstOrDefault(name => IsName(text, name, network)) is { } stopped)
+                {
+                    string node = TracePair.NameOf(view, owner);
+                    // The replica does not say whether that host's Docker runs.
+                    return ControlException.Conflict(
+                        $"{stopped} on {node} belongs to network {network.Record.Name}, but is not running. If Docker is down there, start that first. "
+                        + $"To fix it, on {node}: docker start {ShellCommand.Word(stopped)}",
+                        RefusalCode.Missing);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static string Candidates(MeshView view, string text)
+    {
+        Found[] all = [.. All(view)];
+        Found[] alike = [.. all.Where(found => found.Name.Contains(text, StringComparison.OrdinalIgnoreCase))];
+        return all.Length == 0 ? "none runs there" : $"there are {List(alike.Length > 0 ? alike : all)}";
+    }
+
+    private static string List(IEnumerable<Found> some)
+    {
+        string[] names = [.. some.Select(found => found.ToString()).Distinct()];
+        string more = names.Length > ListedMax ? $" and {names.Length - ListedMax} more, see 'meshnet endpoint ls'" : "";
+        return string.Join(", ", names.Take(ListedMax)) + more;
+    }
+
+    private static bool IsName(string text, string name, NetworkView network) =>
+        name.Length > 0 && (NameComparer.AreOne(text, name) || NameComparer.AreOne(text, $"{name}.{network.Record.Name}"));
+
+    private sealed record Found(NetworkView Network, EndpointView Endpoint, HostLabels Hosts)
+    {
+        public string Name => TracePair.NameOf(Endpoint);
+
+        public bool IsCalled(string text) =>
+            Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))
+            || (AddressText.Address(text) is { } address && Network.Record.HolderOf(address) == Endpoint.Address);
+
+        public bool HasId(string text) =>
+            new[] { Endpoint.Record.ContainerId, Endpoint.Id.ToString() }.Any(id => id.StartsWith(text, StringComparison.OrdinalIgnoreCase));
+
+        public override string ToString() =>
+            $"{(Endpoint.Record.Kind == EndpointKind.Replica ? Hosts.Qualify(Name, Endpoint.Owner) : Name)}.{Network.Record.Name} ({Network.Record.TextOf(Endpoint.Address)})";
+    }
+}

@@ -1,0 +1,268 @@
+using System.Buffers;
+using System.Diagnostics;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Dns;
+
+/// <summary>
+/// Resolves one sandbox's queries. Mesh names come from the table. Other names go to Docker's resolver if there is one, and upstream if there is none or it
+/// fails (since Docker 26 it does not forward for a container whose gateway it did not create). Upstream means the container's chosen servers if it has any,
+/// and then never the host's. Without egress, only chosen servers are asked: Docker's resolver would try the host's for 20 s and leak the query (CVE-2024-29018).
+/// </summary>
+/// <param name="upstreams">Null for a server that refuses all other names.</param>
+internal sealed class SandboxResolver(
+    NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder? upstreams,
+    Func<Task<(string V4, string V6)>> readRoutes, CancellationToken stopping)
+{
+    /// <summary>Per-thread buffer for the query name.</summary>
+    [ThreadStatic]
+    private static char[]? s_name;
+
+    private readonly ConcurrencyLimit _forwards = new(settings.ForwardsPerSandboxMax);
+    private readonly ConcurrencyLimit _waits = new(settings.ForwardsPerSandboxMax);
+    private volatile NameTable _table = table;
+    private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Starts with the first query that waits for the engine's report, so that an engine that hangs delays queries only once.</summary>
+    private Task? _reportTimeout;
+
+    public ChosenServers? Chosen { get; init; }
+
+    public NameTable Table => _table;
+
+    private ImmutableArray<IPAddress> ChosenAddresses => Chosen?.Of(_table.Container) ?? [];
+
+    public void Publish(NameTable table)
+    {
+        _table = table;
+        Interlocked.Exchange(ref _published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
+
+    /// <summary>Answers without blocking or allocating.</summary>
+    /// <param name="reply">At least <see cref="DnsQuery.DatagramBytesMax"/> bytes.</param>
+    public QueryOutcome Answer(ReadOnlySpan<byte> message, DnsTransport transport, Span<byte> reply, out int replyBytes)
+    {
+        replyBytes = 0;
+        long since = Stopwatch.GetTimestamp();
+        DnsQueryStatus status = DnsQuery.Read(message, s_name ??= new char[DnsName.CharactersMax], out DnsQuery query);
+        if (status == DnsQueryStatus.Ignored)
+        {
+            return QueryOutcome.Silence;
+        }
+
+        counters.Query();
+        if (status != DnsQueryStatus.Valid || query.Edns is { Version: > 0 })
+        {
+            DnsResponseCode code = status switch
+            {
+                DnsQueryStatus.FormatError => DnsResponseCode.FormatError,
+                DnsQueryStatus.NotImplemented => DnsResponseCode.NotImplemented,
+                _ => DnsResponseCode.BadVersion,
+            };
+            counters.Failed(since);
+            replyBytes = DnsReplyWriter.WriteFailure(message, query, code, reply);
+            return QueryOutcome.Reply;
+        }
+
+        NameAnswer answer = _table.Find(query.Question);
+        if (answer.Kind == NameAnswerKind.Unknown || answer.IsEarly || _table.IsUndecided(query.Question.Name))
+        {
+            return QueryOutcome.Forward;
+        }
+
+        counters.Answered(since);
+        replyBytes = WriteShuffled(message, query, answer, BytesMax(query, transport), reply);
+        return QueryOutcome.Reply;
+    }
+
+    /// <summary>
+    /// Shuffles the records instead of rotating them. With round robin, a client that queries A and AAAA together would always get the same one of two
+    /// addresses, and the container listed after a stopped one would get its share as well.
+    /// </summary>
+    private int WriteShuffled(ReadOnlySpan<byte> message, in DnsQuery query, in NameAnswer answer, int bytesMax, Span<byte> reply)
+    {
+        int count = answer.Addresses.Length + answer.Hosts.Length;
+        int[] borrowed = ArrayPool<int>.Shared.Rent(count);
+        Span<int> order = borrowed.AsSpan(0, count);
+        for (int index = 0; index < count; index++)
+        {
+            order[index] = index;
+        }
+
+        Random.Shared.Shuffle(order);
+        int bytes = DnsReplyWriter.Write(message, query, answer, settings.TimeToLive, bytesMax, reply, order);
+        ArrayPool<int>.Shared.Return(borrowed);
+        return bytes;
+    }
+
+    private static int BytesMax(in DnsQuery query, DnsTransport transport) =>
+        transport == DnsTransport.Datagram ? query.DatagramReplyBytesMax : ushort.MaxValue;
+
+    /// <summary>Handles a query that <see cref="Answer"/> could not answer immediately.</summary>
+    /// <exception cref="OperationCanceledException">The server is being closed.</exception>
+    public async Task<byte[]> ForwardAsync(byte[] message, DnsTransport transport)
+    {
+        long since = Stopwatch.GetTimestamp();
+        _ = DnsQuery.Read(message, out DnsQuery query);
+        NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
+        if (answer.Kind == NameAnswerKind.Unknown)
+        {
+            return await AskElsewhereAsync(message, transport, since).ConfigureAwait(false);
+        }
+
+        counters.Answered(since);
+        byte[] reply = new byte[BytesMax(query, transport)];
+        return reply[..WriteShuffled(message, query, answer, reply.Length, reply)];
+    }
+
+    /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
+    private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
+    {
+        if ((_table.IsUndecided(question.Name) || _table.Find(question).IsEarly) && _waits.TryEnter())
+        {
+            await WaitForReportAsync(table => table.IsUndecided(question.Name)).ConfigureAwait(false);
+            await WaitWhileAsync(table => table.Find(question).IsEarly, Task.Delay(settings.StartWait, stopping)).ConfigureAwait(false);
+            _waits.Leave();
+        }
+
+        return _table.Find(question);
+    }
+
+    private Task WaitForReportAsync(Predicate<NameTable> isNeeded) =>
+        isNeeded(_table) ? WaitWhileAsync(isNeeded, _reportTimeout ??= Task.Delay(settings.EngineReportWait, stopping)) : Task.CompletedTask;
+
+    private async Task WaitWhileAsync(Predicate<NameTable> condition, Task timeout)
+    {
+        for (Task next = _published.Task; condition(_table) && !timeout.IsCompleted; next = _published.Task)
+        {
+            await Task.WhenAny(next, timeout).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
+    private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since)
+    {
+        if (upstreams is null || !_forwards.TryEnter())
+        {
+            counters.Refused(since);
+            return Failure(message, DnsResponseCode.Refused);
+        }
+
+        try
+        {
+            SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
+            byte[]? reply = await AskOthersAsync(message, transport, reach).ConfigureAwait(false);
+            // Without egress other names do not exist, unless a server that the container can reach should have answered.
+            if (reply is null && reach != SandboxReach.Outside && !ChosenAddresses.Any(server => IPAddress.IsLoopback(server) || _table.Holds(server)))
+            {
+                counters.Answered(since);
+                return NoSuchName(message);
+            }
+
+            if (reply is not null)
+            {
+                counters.Forwarded(since);
+                return reply;
+            }
+
+            counters.Failed(since);
+            return Failure(message, DnsResponseCode.ServerFailure);
+        }
+        catch (Exception exception) when (exception is IOException or SocketException)
+        {
+            // The host is out of descriptors or memory, or the sandbox is being removed; the client retries.
+            counters.Failed(since);
+            return Failure(message, DnsResponseCode.ServerFailure);
+        }
+        finally
+        {
+            _forwards.Leave();
+        }
+    }
+
+    private async Task<SandboxReach> ReachabilityAsync()
+    {
+        NameTable table = _table;
+        if (table.AllowsOutside)
+        {
+            return SandboxReach.Outside;
+        }
+
+        (string v4, string v6) = await readRoutes().ConfigureAwait(false);
+        return SandboxRoutes.Evaluate(v4, v6, table);
+    }
+
+    /// <summary>Uses a short timeout: Docker's resolver answers for its own names at once, and otherwise waits for an unreachable upstream.</summary>
+    private async Task<byte[]?> AskEngineAsync(byte[] message, DnsTransport transport)
+    {
+        if (engine is null)
+        {
+            return null;
+        }
+
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        deadline.CancelAfter(settings.EngineNameTimeout);
+        try
+        {
+            byte[]? reply = await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false);
+            return IsAnswer(reply) ? reply : null;
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private async Task<byte[]?> AskOthersAsync(byte[] message, DnsTransport transport, SandboxReach reach)
+    {
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        deadline.CancelAfter(settings.ForwardTimeout);
+        byte[]? reply = null;
+        try
+        {
+            reply = reach switch
+            {
+                SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
+                SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false),
+                _ => null,
+            };
+
+            if (IsAnswer(reply))
+            {
+                return reply;
+            }
+
+            await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
+            if (ChosenAddresses is { IsEmpty: false } servers)
+            {
+                byte[]? own = await Chosen!.AskAsync(servers, message, transport, deadline.Token).ConfigureAwait(false);
+                return IsAnswer(own) ? own : reply ?? own;
+            }
+
+            return reach == SandboxReach.Outside ? await upstreams!.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply : null;
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            return reply;
+        }
+    }
+
+    private static bool IsAnswer(byte[]? reply) =>
+        DnsHeader.TryRead(reply, out DnsHeader header) && !DnsReply.IsFailure(header.ResponseCode);
+
+    private byte[] NoSuchName(byte[] message)
+    {
+        byte[] reply = new byte[DnsReplyWriter.BytesMin];
+        _ = DnsQuery.Read(message, out DnsQuery query);
+        int bytes = DnsReplyWriter.Write(
+            message, query, NameAnswer.NoSuchName, settings.TimeToLive, DnsReplyWriter.BytesMin, reply);
+        return reply[..bytes];
+    }
+
+    private static byte[] Failure(byte[] message, DnsResponseCode code)
+    {
+        byte[] reply = new byte[DnsReplyWriter.BytesMin];
+        _ = DnsQuery.Read(message, out DnsQuery query);
+        return reply[..DnsReplyWriter.WriteFailure(message, query, code, reply)];
+    }
+}

@@ -1,0 +1,103 @@
+using MeshNet.Messages;
+
+namespace MeshNet.Docker.Api;
+
+/// <summary>What the Docker API serves at one moment.</summary>
+internal sealed record CatalogSnapshot(MeshView View, ImmutableSortedDictionary<string, MeshContainer> Containers)
+{
+    /// <summary>The mesh's overlays, without the address spaces of other drivers.</summary>
+    public IEnumerable<NetworkView> Networks => View.Networks.Values.Where(network => !network.IsIpamOnly);
+}
+
+/// <summary>Groups the endpoints of successive views into containers. A view costs in proportion to its changes.</summary>
+internal sealed class ContainerCatalog
+{
+    private readonly Dictionary<string, SortedSet<(NetworkId Network, EndpointId Endpoint)>> _endpoints = new(StringComparer.Ordinal);
+
+    /// <summary>Null before the first view.</summary>
+    public CatalogSnapshot? Current { get; private set; }
+
+    /// <returns>What happened since the previous view; nothing for the first.</returns>
+    public List<DockerEvent> Follow(MeshView view)
+    {
+        MeshView? former = Current?.View;
+        List<DockerEvent> events = [];
+        SortedSet<string> touched = new(StringComparer.Ordinal);
+        foreach (NetworkId network in view.Networks.ChangedSince(former?.Networks))
+        {
+            (NetworkView? before, NetworkView? now) = (former?.Networks.GetValueOrDefault(network), view.Networks.GetValueOrDefault(network));
+            events.AddRange(DockerEvent.Between(before, now));
+            foreach (ItemChange<EndpointId, EndpointView> change in NetworkView.EndpointChanges(before, now))
+            {
+                Index(network, change, touched);
+            }
+        }
+
+        ImmutableSortedDictionary<string, MeshContainer> containers = Current?.Containers ?? ImmutableSortedDictionary.Create<string, MeshContainer>(StringComparer.Ordinal);
+        foreach (string id in touched)
+        {
+            MeshContainer? before = containers.GetValueOrDefault(id);
+            MeshContainer? now = Assemble(view, id, isListed: before is not null);
+            containers = now is null ? containers.Remove(id) : containers.SetItem(id, now);
+            events.AddRange(DockerEvent.Between(before, now));
+        }
+
+        Current = new(view, containers);
+        return former is null ? [] : events;
+    }
+
+    private void Index(NetworkId network, ItemChange<EndpointId, EndpointView> change, SortedSet<string> touched)
+    {
+        foreach (string left in ContainersOf(change.Old))
+        {
+            touched.Add(left);
+            _endpoints[left].Remove((network, change.Key));
+            if (_endpoints[left].Count == 0)
+            {
+                _endpoints.Remove(left);
+            }
+        }
+
+        foreach (string joined in ContainersOf(change.New))
+        {
+            touched.Add(joined);
+            _endpoints.TryAdd(joined, []);
+            _endpoints[joined].Add((network, change.Key));
+        }
+    }
+
+    private static IEnumerable<string> ContainersOf(EndpointView? endpoint) =>
+        endpoint is null ? [] : EndpointUser.Of(endpoint).Select(user => user.ContainerId).Distinct(StringComparer.Ordinal);
+
+    /// <summary>Null for a container that must get no traffic. A joining endpoint has no labels yet, so a new container is shown only once all of its endpoints have.</summary>
+    private MeshContainer? Assemble(MeshView view, string id, bool isListed)
+    {
+        (NodeId Host, ContainerAttachment Attachment)[] reachable =
+        [
+            .. from key in _endpoints.GetValueOrDefault(id) ?? []
+               let network = view.Networks[key.Network]
+               let endpoint = network.Endpoints[key.Endpoint]
+               where endpoint is { IsOnDeadHost: false, Rival: null }
+               select (endpoint.Owner, new ContainerAttachment(network.Id, network.Record, endpoint.Id, endpoint.Record)),
+        ];
+        ILookup<EndpointHealth, ContainerAttachment> byHealth = reachable.ToLookup(one => one.Attachment.Endpoint.Health, one => one.Attachment);
+        ImmutableArray<ContainerAttachment> attachments =
+        [
+            .. reachable.Select(one => one.Attachment).Except(byHealth[EndpointHealth.Joining])
+                .DistinctBy(one => one.Network.Name).OrderBy(one => one.Network.Name, StringComparer.Ordinal),
+        ];
+        if (attachments.IsEmpty || byHealth.Contains(EndpointHealth.Stopping) || (!isListed && byHealth.Contains(EndpointHealth.Joining)))
+        {
+            return null;
+        }
+
+        (NodeId host, EndpointRecord record) = (reachable[0].Host, attachments[0].Endpoint);
+        string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
+        StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
+        ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode().SetItem(MeshContainer.HostLabel, hostName);
+        return new(id, sharer?.Name ?? record.Name, host, sharer?.Health ?? record.Health, labels, sharer?.Ports ?? record.Ports, attachments)
+        {
+            StackOwner = sharer is null ? null : record.ContainerId,
+        };
+    }
+}

@@ -1,0 +1,73 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Linux.Interop;
+using MeshNet.Linux.Processes;
+
+namespace MeshNet.Docker.Engine;
+
+/// <summary>Detects starting containers through containerd's directories, and has the kernel pause their processes.</summary>
+/// <param name="processes">Finds their processes.</param>
+/// <param name="timeout">The longest time for which a process is paused; zero disables pausing.</param>
+/// <param name="containerdStates">containerd's usual state directories, which are watched even before it runs.</param>
+public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, IReadOnlyList<string> containerdStates) : IContainerProcesses
+{
+    /// <summary>An instance for the local engine.</summary>
+    public static ContainerProcesses OfThisHost(TimeSpan timeout) =>
+        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, BundleWatch.States);
+
+    public IDisposable WatchStarts(Action<string> starting, Action<string> unwatched) =>
+        BundleWatch.Open(ContainerdStates.Find(containerdStates), starting, unwatched);
+
+    public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) =>
+        StopNoteWatch.Open(engineRoot, signalled, unwatched);
+
+    public void CorrectHosts(string engineRoot, string containerId)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hosts";
+        // The file is missing if the container has been removed.
+        if (File.Exists(path))
+        {
+            ContainerHostsFile.Correct(path);
+        }
+    }
+
+    public string ReadHostname(string engineRoot, string containerId)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hostname";
+        return File.Exists(path) ? ContainerHostsFile.ReadHostname(path) : "";
+    }
+
+    public void AddHost(string engineRoot, string containerId, HostsEntry entry)
+    {
+        string path = $"{engineRoot}/containers/{containerId}/hosts";
+        if (File.Exists(path))
+        {
+            ContainerHostsFile.Add(path, entry);
+        }
+    }
+
+    public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) => processes.FindAsync(containerId, cancellationToken);
+
+    public Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>
+        processes.FindMountedAsync(containerIds, cancellationToken);
+
+    public bool IsRunning(int process) => processes.IsRunning(process);
+
+    public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
+    {
+        int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);
+        if (process == 0 || timeout == TimeSpan.Zero)
+        {
+            return new(process);
+        }
+
+        try
+        {
+            ProcessHold hold = await ProcessHold.TakeAsync(process, timeout).ConfigureAwait(false);
+            return new(process, Hold: hold, HasResumed: () => hold.HasExpired) { HasRun = processes.HasExecuted(process) };
+        }
+        catch (SystemCallException refused)
+        {
+            return new(process, Error: refused.Message);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+using System.Text.Json;
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
+using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
+using Version = System.Version;
+
+namespace MeshNet.Docker.Engine;
+
+/// <summary>Adapts the local Docker API to the actors' types, and its failures to <see cref="EngineException"/>.</summary>
+public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IEngine
+{
+    private const long NanosecondsPerTick = 100;
+    private const long NanosecondsPerSecond = 1_000_000_000;
+
+    /// <summary>The API of Docker 28.</summary>
+    private static readonly Version s_leavesOutIpv4 = new(1, 48);
+
+    public Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken) => Do(async () =>
+    {
+        // Without an explicit start time, events between the response header and the subscription would be lost.
+        long from = since ?? ((clock.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * NanosecondsPerTick);
+        ContainerEventsParameters watched = new() { Since = Seconds(from), Filters = Filter("type", "container", "network") };
+        await engine.System.MonitorEventsAsync(watched, new InOrder(handler), cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        throw new EngineException(EngineFault.Unreachable, "the engine closed its event stream");
+    });
+
+    public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) => Call(async () =>
+        EngineRecords.From(NotNull(await engine.System.GetSystemInfoAsync(cancellationToken))));
+
+    public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
+        ListAsync(null, cancellationToken);
+
+    public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
+        (await ListAsync(Filter("id", id), cancellationToken)).FirstOrDefault(row => row.Id == id);
+
+    public async Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken) =>
+        (await ListAsync(Filter("name", $"^/{name}$"), cancellationToken)).FirstOrDefault(row => row.Name == name);
+
+    public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
+        Find(async () => EngineRecords.From(NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken))));
+
+    public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
+        Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
+
+    public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) => Do(async () =>
+    {
+        ContainerInspectResponse details = NotNull(await engine.Containers.InspectContainerAsync(Segment(containerId), cancellationToken));
+        EndpointSettings settings = details.NetworkSettings?.Networks?.TryGetValue(networkName, out EndpointSettings? known) == true && known is not null
+            ? known
+            : new();
+        // These ids belong to the network's previous copy; the engine restores the other settings itself.
+        (settings.NetworkID, settings.EndpointID) = ("", "");
+        NetworkConnectParameters connection = new() { Container = containerId, EndpointConfig = settings };
+        await engine.Networks.ConnectNetworkAsync(Segment(networkId), connection, cancellationToken);
+    });
+
+    public Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken) => Call(async () =>
+        EngineRecords.Present(await engine.Networks.ListNetworksAsync(null, cancellationToken))
+            .Select(EngineRecords.From).ToImmutableArray());
+
+    public Task<EngineNetwork?> InspectNetworkAsync(string id, CancellationToken cancellationToken) =>
+        Find(async () => EngineRecords.From(NotNull(await engine.Networks.InspectNetworkAsync(Segment(id), cancellationToken))));
+
+    public async Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken)
+    {
+        if (network.LeavesOutIpv4)
+        {
+            await Do(() => RequireIpv6AloneAsync(cancellationToken));
+        }
+
+        return await CreateNetworkAsync(EngineRecords.Creation(network), cancellationToken);
+    }
+
+    /// <summary>Creates a network with any driver; the engine refuses a duplicate name.</summary>
+    public Task<string> CreateNetworkAsync(NetworksCreateParameters network, CancellationToken cancellationToken) => Call(async () =>
+        NotNull(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
+
+    public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => Do(async () =>
+    {
+        try
+        {
+            await engine.Networks.DeleteNetworkAsync(Segment(id), cancellationToken);
+        }
+        catch (DockerNetworkNotFoundException)
+        {
+            // Already removed.
+            return;
+        }
+    });
+
+    /// <summary>Connects a container, running or not, to one more network.</summary>
+    public Task ConnectAsync(string network, string container, ImmutableArray<string> aliases, CancellationToken cancellationToken) => Do(() =>
+        engine.Networks.ConnectNetworkAsync(
+            Segment(network), new NetworkConnectParameters { Container = container, EndpointConfig = new() { Aliases = [.. aliases] } }, cancellationToken));
+
+    /// <summary>Disconnects a container, which may be stopped or removed, from a network.</summary>
+    public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) => Do(() =>
+        engine.Networks.DisconnectNetworkAsync(
+            Segment(network), new NetworkDisconnectParameters { Container = container, Force = true }, cancellationToken));
+
+    /// <summary>An engine that does not know EnableIPv4 would ignore it and give the network an IPv4 subnet too.</summary>
+    private async Task RequireIpv6AloneAsync(CancellationToken cancellationToken)
+    {
+        VersionResponse version = NotNull(await engine.System.GetVersionAsync(cancellationToken));
+        if (!Version.TryParse(version.APIVersion, out Version? known) || known < s_leavesOutIpv4)
+        {
+            throw new EngineException(
+                EngineFault.Refused, $"Docker {version.Version} does not support IPv6-only networks (Docker 28 does): containers here can join with the label meshnet.network");
+        }
+    }
+
+    private Task<ImmutableArray<EngineContainer>> ListAsync(
+        IDictionary<string, IDictionary<string, bool>>? filters, CancellationToken cancellationToken) => Call(async () =>
+    {
+        ContainersListParameters all = new() { All = true, Filters = filters };
+        ImmutableArray<EngineContainer>.Builder containers = ImmutableArray.CreateBuilder<EngineContainer>();
+        foreach (ContainerListResponse row in EngineRecords.Present(await engine.Containers.ListContainersAsync(all, cancellationToken)))
+        {
+            EngineContainer container = EngineRecords.From(row);
+            containers.Add(row.HostConfig is null && container.Labels.Keys.Any(LabelNames.IsForJoining)
+                ? container with { NetworkMode = await NetworkModeAsync(container.Id, cancellationToken) }
+                : container);
+        }
+
+        return containers.ToImmutable();
+    });
+
+    /// <summary>Podman omits the network mode from its container list.</summary>
+    private async Task<string> NetworkModeAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)).HostConfig?.NetworkMode ?? "";
+        }
+        catch (DockerContainerNotFoundException)
+        {
+            // The container was removed in the meantime.
+            return "";
+        }
+    }
+
+    private static Dictionary<string, IDictionary<string, bool>> Filter(string name, params string[] values) =>
+        new() { [name] = values.ToDictionary(value => value, _ => true) };
+
+    /// <summary>The API's timestamp format: seconds, a decimal point, nine digits.</summary>
+    private static string Seconds(long nanoseconds) =>
+        string.Create(
+            CultureInfo.InvariantCulture, $"{nanoseconds / NanosecondsPerSecond}.{nanoseconds % NanosecondsPerSecond:D9}");
+
+    /// <summary>The library puts an id into the URL path unchecked: an empty one would turn "inspect one" into "list all".</summary>
+    private static string Segment(string idOrName)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(idOrName);
+        return idOrName is "." or ".."
+            ? throw new ArgumentException($"'{idOrName}' is not an id or name of a Docker object.", nameof(idOrName))
+            : Uri.EscapeDataString(idOrName);
+    }
+
+    /// <summary>Rejects a JSON null response, which the library passes through.</summary>
+    private static T NotNull<T>(T? answer)
+        where T : class => answer ?? throw new JsonException("it is null");
+
+    private static Task<T?> Find<T>(Func<Task<T>> call)
+        where T : class => Call(async () =>
+    {
+        try
+        {
+            return await call();
+        }
+        catch (DockerApiException missing) when (missing.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    });
+
+    private static async Task Do(Func<Task> call) => await Call(async () =>
+    {
+        await call();
+        return true;
+    });
+
+    private static async Task<T> Call<T>(Func<Task<T>> call)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (DockerApiException refusal)
+        {
+            throw new EngineException(EngineFault.Refused, EngineRecords.ErrorMessageOf(refusal), refusal);
+        }
+        catch (TimeoutException late)
+        {
+            throw new EngineException(EngineFault.TimedOut, late.Message, late);
+        }
+        catch (HttpRequestException failure)
+        {
+            throw new EngineException(EngineFault.Unreachable, failure.Message, failure);
+        }
+        catch (IOException broken)
+        {
+            throw new EngineException(EngineFault.Unreachable, $"the engine's event stream was interrupted: {broken.Message}", broken);
+        }
+        catch (Exception malformed) when (malformed is JsonException or NotImplementedException)
+        {
+            // The library throws NotImplementedException for a null date.
+            throw new EngineException(EngineFault.Unreachable, $"not a valid Docker Engine API response: {malformed.Message}", malformed);
+        }
+    }
+
+    /// <summary>Delivers each event before the next is read; <see cref="Progress{T}"/> would leave the order to the thread pool.</summary>
+    private sealed class InOrder(Action<EngineEvent> handler) : IProgress<Message>
+    {
+        public void Report(Message value)
+        {
+            if (EngineRecords.From(value) is { } known)
+            {
+                handler(known);
+            }
+        }
+    }
+}

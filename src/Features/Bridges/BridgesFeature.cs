@@ -1,0 +1,23 @@
+using MeshNet.Actors.Bridges;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Cli.Bridges;
+using MeshNet.Messages;
+
+namespace MeshNet.Features.Bridges;
+
+public static class BridgesFeature
+{
+    public static readonly Feature Routes = new(Open, new ProblemFeature("Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]))
+    {
+        Service = mesh => new MeshBridges(mesh),
+        Routes = control => new ExportRoutes(control),
+        Commands = (root, context) => root.Add(BridgeCommands.Create(context)),
+        Remove = host => new BridgeKernel(host).Remove(),
+    };
+
+    private static FeatureActor Open(HostResources host)
+    {
+        BridgeKernel kernel = new(host.Gateway);
+        return FeatureActor.Of("bridges", (_, parts) => new BridgesActor(kernel, parts.Mesh));
+    }
+}

@@ -1,0 +1,14 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Dns;
+
+namespace MeshNet.Features.Dns;
+
+public static class DnsFeature
+{
+    public static readonly Feature Names = new(
+        host => DnsActor.Feature(host.NameServers, new SandboxFiles(Path.Combine(host.Settings.RunDirectory, "names"))),
+        new ProblemFeature("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]))
+    {
+        Question = new("the DNS service", parts => parts.Of<DnsActor>(), new GetDnsStatus()),
+    };
+}

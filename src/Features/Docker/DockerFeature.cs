@@ -1,0 +1,34 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Labels;
+
+namespace MeshNet.Features.Docker;
+
+public static class DockerFeature
+{
+    public static readonly Feature Events = new(
+        host => DockerActor.Feature(host.Engine, host.Processes),
+        new ProblemFeature("Docker",
+        [
+            DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
+            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined,
+            DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference,
+            DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
+            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
+        ]),
+        new ProblemFeature(
+            "Labels",
+            [
+                LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
+                LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
+            ]),
+        new ProblemFeature(
+            "Containers",
+            [
+                ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
+                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
+            ]))
+    {
+        Question = new("the Docker watcher", parts => parts.Of<DockerActor>(), new GetDockerStatus()),
+    };
+}

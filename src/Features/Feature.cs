@@ -1,0 +1,45 @@
+using System.CommandLine;
+using Akka.Actor;
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Cli;
+using MeshNet.Daemon.Control;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Dns;
+using MeshNet.Docker.Engine;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Service;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Features;
+
+/// <summary>
+/// Every part of one feature. Each feature declares this in its own folder, and the program's <c>FeatureList</c> is
+/// the only other file that names it.
+/// </summary>
+/// <param name="Open">
+/// Opens the feature's adapters when the host enters a mesh, and says how to start its actor; null if it has none.
+/// </param>
+/// <param name="Problems">The feature's sections of the problem reference.</param>
+public sealed record Feature(Func<HostResources, FeatureActor>? Open, params ImmutableArray<ProblemFeature> Problems)
+    : DaemonFeature
+{
+    /// <summary>Adds the feature's commands to <c>meshnet</c>.</summary>
+    public Action<RootCommand, CliContext>? Commands { get; init; }
+
+    public DoctorCheck? Doctor { get; init; }
+
+    /// <summary>Removes what the feature has made on the host, for <c>meshnet reset</c>. It needs no state.</summary>
+    public Func<GatewayHost, KernelResult>? Remove { get; init; }
+}
+
+/// <summary>What the features of a host share while it is in a mesh.</summary>
+/// <param name="Opened">Takes what must be closed when the host leaves the mesh or the daemon stops.</param>
+/// <param name="Warn">Receives warnings for the operator, on any thread.</param>
+public sealed record HostResources(
+    MeshNetSettings Settings, IDurableStore Store, EngineAdapter Engine, OverlayHost Overlays, GatewayHost Gateway, NameServers NameServers, DisposeStack Opened,
+    Action<Problem> Warn)
+{
+    public ContainerProcesses Processes { get; } = ContainerProcesses.OfThisHost(Settings.Driver.StartTimeout);
+}

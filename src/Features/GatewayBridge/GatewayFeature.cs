@@ -1,0 +1,64 @@
+using MeshNet.Actors.Firewall;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Diagnostics.Firewall;
+using MeshNet.Docker.Engine;
+using MeshNet.Linux.FirewallProbes;
+using MeshNet.Linux.GatewayBridge;
+using MeshNet.Messages;
+
+namespace MeshNet.Features.GatewayBridge;
+
+public static class GatewayFeature
+{
+    public static readonly Feature Egress = new(
+        host => GatewayBridgeActor.Feature(new DockerGateway(host.Engine), new GatewayKernel(host.Gateway), new HostFirewall(host.Gateway, host.Engine)),
+        new ProblemFeature("Egress",
+        [
+            GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
+        ]),
+        new ProblemFeature("Firewall",
+        [
+            FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
+            FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
+            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops,
+        ]))
+    {
+        Question = new("the gateway bridge", parts => parts.Of<GatewayBridgeActor>(), new GetGatewayStatus()),
+        Doctor = ExamineAsync,
+        Remove = host => new GatewayKernel(host).Remove().Add(new EngineGatewayRules(host).Remove()),
+        Status = (report, answers) => report with { Published = [.. Published(answers)] },
+    };
+
+    private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
+        from lease in answers.Of<GatewayStatus>()?.Leases ?? []
+        from port in lease.Ports
+        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.Min)?.Name).FirstOrDefault(name => name?.Length > 0)
+        orderby port.HostPort
+        select new PublishedRow(
+            name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
+
+    private static async Task<Diagnosis?> ExamineAsync(ExaminedHost host)
+    {
+        // The doctor has no earlier answer of the engine to fall back on, so it waits longer than the daemon.
+        HostFirewall firewall = new(host.Gateway, host.Engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
+        await firewall.RefreshAsync().ConfigureAwait(false);
+        try
+        {
+            FirewallState state = firewall.Read(host.Mesh.OpenIngress);
+            if (!host.Mesh.IsInMesh)
+            {
+                // No daemon will use the probe's table.
+                new EgressProbe(host.Gateway).Remove();
+            }
+
+            return FirewallCheck.Evaluate(state, host.ReadInput(), host.Paths, host.Ports, host.Mesh.IsOutboundOnly);
+        }
+        catch (Exception refusal) when (refusal is IOException or TimeoutException)
+        {
+            return Diagnosis.Of("firewall", "", DoctorProblems.FirewallUntested.Raise("", refusal.Message));
+        }
+    }
+}

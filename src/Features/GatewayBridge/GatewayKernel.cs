@@ -1,0 +1,242 @@
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Routes;
+using MeshNet.Messages;
+
+namespace MeshNet.Features.GatewayBridge;
+
+/// <summary>The gateway bridges of this host, over rtnetlink, nftables and iptables.</summary>
+public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
+{
+    private readonly GatewayHost _host = host;
+    private readonly GatewayDevices _devices = new(host);
+    private readonly ForwardRules _forward = new(host, GatewayLinks.FullName);
+    private readonly ForwardRules _ipv6Forward = new(host, GatewayLinks.FullName, AddressFamily.InterNetworkV6);
+    private readonly EngineGatewayRules _engineRules = new(host);
+    private readonly LeaseDirectory _leases = new(host.Directory);
+    private readonly PublishedConnections _connections = new(host);
+    private GatewayPlan? _last;
+    private bool _hasTables;
+    private bool _isInstalled;
+
+    public InheritedGateway Read()
+    {
+        InheritedGateway written = _leases.Read();
+        _connections.Inherit(written.Leases);
+        return written with { Subnet = _devices.Subnet() ?? written.Subnet };
+    }
+
+    public ImmutableArray<Block> Routes()
+    {
+        int? own = _host.Netlink.Links.Find(GatewayLinks.Bridge)?.Index;
+        return
+        [
+            .. _host.Netlink.Routes.List()
+                .Where(route => IsIPv4(route) && !route.IsDefault && route.LinkIndex != own)
+                .Select(route => Block.Of(route.Destination)),
+        ];
+    }
+
+    public ulong? NamespaceOf(int processId)
+    {
+        try
+        {
+            using NetworkNamespace found = NetworkNamespace.OpenOfProcess(processId);
+            return found.Inode;
+        }
+        catch (IOException)
+        {
+            // The process is gone, and its namespace with it.
+            return null;
+        }
+    }
+
+    public bool HasDefaultRoute(int processId, uint? except)
+    {
+        try
+        {
+            using ContainerSide container = ContainerSide.Open(processId);
+            return container.Netlink.Routes.List().Any(route =>
+                route.IsDefault && IsIPv4(route) && (route.Gateway is null || except is null || Ipv4.ToUnit(route.Gateway) != except));
+        }
+        catch (IOException)
+        {
+            // The process is gone, which NamespaceOf reports.
+            return false;
+        }
+    }
+
+    public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
+
+    public KernelResult Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);
+
+    public KernelResult Reconcile(GatewayPlan plan) => Converge(plan, isIncremental: false);
+
+    public KernelResult Remove()
+    {
+        KernelResult result = new();
+        result.Try(KernelObject.Link, GatewayLinks.Bridge, () =>
+            _devices.RemoveUnknown(new(default, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty), _devices.Ports(), result));
+        result.TryEdit(KernelObject.Bridge, GatewayLinks.Bridge, () => _devices.Delete(GatewayLinks.Bridge) ? $"removed bridge {GatewayLinks.Bridge}" : null);
+        RemoveIpv6Rules(result);
+        if (result.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, Table(OwnGatewayRules.Table, "").Delete))
+        {
+            DeleteStaleFlows([], result);
+        }
+
+        result.TryEdit(KernelObject.Rules, OwnGatewayRules.BridgeTable, Table(OwnGatewayRules.BridgeTable, "").Delete);
+        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, _forward.Delete);
+        _last = null;
+        _isInstalled = false;
+        if (result.Succeeded)
+        {
+            result.Try(KernelObject.File, _host.Directory, _leases.Delete);
+        }
+
+        return result;
+    }
+
+    public KernelResult ReconcileEngineGateway(EngineGateway gateway) => _engineRules.Ensure(gateway);
+
+    /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
+    private KernelResult Converge(GatewayPlan plan, bool isIncremental)
+    {
+        KernelResult result = new();
+        GatewayPlan? trusted = isIncremental ? _last : null;
+        result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan));
+        int bridge = 0;
+        if (result.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, result)))
+        {
+            result.Try(KernelObject.Link, GatewayLinks.Bridge, () => EnsureContainers(plan, trusted, bridge, result));
+        }
+
+        _last = plan;
+
+        EnsureRules(plan, trusted, result);
+        EnsureIsolation(plan, trusted, result);
+        return result;
+    }
+
+    /// <summary>Opens a port for hairpin NAT only once the table that guards it is in place.</summary>
+    private void EnsureIsolation(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
+    {
+        GatewayLease[] changed = [.. plan.Leases.Values.Where(lease => trusted?.Leases.GetValueOrDefault(lease.Endpoint) != lease)];
+        NftablesTable guard = Table(OwnGatewayRules.BridgeTable, HairpinRules.Isolation());
+        bool isNeeded = trusted is null || changed.Any(lease => !lease.Ports.IsEmpty) || !OpenPorts(trusted).SequenceEqual(OpenPorts(plan));
+        bool isGuarded = isNeeded && result.TryEdit(KernelObject.Rules, guard.Name, () => guard.Ensure(HairpinRules.Ports(OpenPorts(plan))));
+        foreach (GatewayLease lease in changed)
+        {
+            string name = GatewayLinks.NameOf(lease.Endpoint);
+            result.Try(KernelObject.Link, name, () =>
+            {
+                if (_host.Netlink.Links.Find(name) is { MasterIndex: not null } port)
+                {
+                    _devices.SetIsolation(port, isOpen: isGuarded && !lease.Ports.IsEmpty, result);
+                }
+            });
+        }
+    }
+
+    private static IEnumerable<string> OpenPorts(GatewayPlan plan) =>
+        plan.Leases.Values.Where(lease => !lease.Ports.IsEmpty).Select(lease => GatewayLinks.NameOf(lease.Endpoint));
+
+    /// <param name="trusted">A plan whose containers are assumed to be set up already, so that a start costs only one container's work.</param>
+    private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, KernelResult result)
+    {
+        IReadOnlyDictionary<string, Link> ports = _devices.Ports();
+        _devices.RemoveUnknown(plan, ports, result);
+        foreach (GatewayLease lease in plan.Leases.Values)
+        {
+            string name = GatewayLinks.NameOf(lease.Endpoint);
+            if (ports.ContainsKey(name) && trusted?.Leases.GetValueOrDefault(lease.Endpoint) == lease)
+            {
+                continue;
+            }
+
+            if (NamespaceOf(lease.ProcessId) != lease.Namespace)
+            {
+                // The container has ended; the next resync drops its lease.
+                continue;
+            }
+
+            result.Try(KernelObject.Link, name, () =>
+            {
+                using ContainerSide container = ContainerSide.Open(lease.ProcessId);
+                GatewayContainer.Ensure(_devices, container, plan, lease, bridge, ports.GetValueOrDefault(name), result);
+            });
+        }
+    }
+
+    /// <param name="trusted">A plan whose rules are assumed to be in place; null to compare with the kernel.</param>
+    private void EnsureRules(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
+    {
+        int faults = result.Faults.Count;
+        EnsureTable(OwnGatewayRules.Table, OwnGatewayRules.Body);
+        EnsureTable(OwnGatewayRules.Ipv6Table, OwnGatewayRules.Ipv6Body);
+        _hasTables = result.Faults.Count == faults;
+        if (_hasTables)
+        {
+            DeleteStaleFlows(plan.Leases.Values, result);
+        }
+
+        // The rules below are the same for every plan, so an incremental apply skips them once they are installed.
+        if (trusted is not null && _isInstalled)
+        {
+            return;
+        }
+
+        result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _forward.Ensure(OwnGatewayRules.Forward(Uplinks())));
+        if (plan.Ipv6 is null)
+        {
+            RemoveIpv6Rules(result);
+        }
+        else
+        {
+            result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward(Uplinks())));
+        }
+
+        result.Try(KernelObject.Setting, "/proc/sys/net", () => GatewaySwitches.Ensure(_host.Namespace, carriesIpv6: plan.Ipv6 is not null, result));
+        _isInstalled = result.Succeeded;
+
+        void EnsureTable(string name, Func<GatewayPlan, string?> render)
+        {
+            if (render(plan) is { } body)
+            {
+                NftablesTable table = Table(name, body);
+                result.TryEdit(KernelObject.Rules, name, () => trusted is null || !_hasTables ? table.Ensure() : render(trusted) == body ? null : table.Replace());
+            }
+        }
+    }
+
+    /// <summary>Docker's bridges can be given such names too, but they carry no default route and have only veths as ports.</summary>
+    private IEnumerable<string> Uplinks()
+    {
+        IReadOnlyList<Link> links = _host.Netlink.Links.List();
+        return DockerBridges.LookAlikes(links.Select(link => link.Name)).Where(name => links.First(link => link.Name == name) is var alike && (alike.Kind != "bridge"
+            || links.Any(port => port.MasterIndex == alike.Index && port.Kind != "veth")
+            || _host.Netlink.Routes.List().Any(route => route.IsDefault && route.LinkIndex == alike.Index)));
+    }
+
+    /// <summary>Only if their table exists: a host without IPv6 may not have ip6tables.</summary>
+    private void RemoveIpv6Rules(KernelResult result) => result.Try(KernelObject.Rules, OwnGatewayRules.Ipv6Table, () =>
+    {
+        NftablesTable table = Table(OwnGatewayRules.Ipv6Table, "");
+        if (table.Read() is not null)
+        {
+            result.Edited(_ipv6Forward.Delete()).Edited(table.Delete());
+        }
+    });
+
+    private NftablesTable Table(string name, string body) => new(name, [], body, _host.Namespace);
+
+    /// <summary>Deletes stale conntrack entries. Must run after the rules are in place, or a flow would be recreated under the old rules and keep them.</summary>
+    private void DeleteStaleFlows(IEnumerable<GatewayLease> leases, KernelResult result) =>
+        result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(leases));
+
+    private static bool IsIPv4(Route route) => route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork;
+}

@@ -1,0 +1,133 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Firewall;
+using MeshNet.Actors.GatewayBridge;
+using MeshNet.Diagnostics.Firewall;
+using MeshNet.Docker.Engine;
+using MeshNet.Features.Bridges;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.FirewallProbes;
+using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Ingress;
+using MeshNet.Linux.Nftables;
+using MeshNet.Messages;
+using static MeshNet.Linux.Firewall.ForwardRules;
+
+namespace MeshNet.Features.GatewayBridge;
+
+/// <summary>Examines the host's firewall. Packets decide whether it works; other owners' rules are read only to name a cause, and never their sets.</summary>
+internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFirewall
+{
+    private const string DockerBridge = EngineGateway.NetworkName;
+    private const int SendersMax = 3;
+
+    private readonly EgressProbe _probe = new(host);
+    private readonly LeaseDirectory _leases = new(host.Directory);
+
+    /// <summary>Null while the engine is unreachable or has no docker_gwbridge.</summary>
+    private volatile DockerSide? _docker;
+
+    /// <summary>Inspecting a container waits while it starts or stops. The daemon then goes on with the engine's last answer.</summary>
+    public TimeSpan EngineTimeout { get; init; } = TimeSpan.FromSeconds(3);
+
+    public string ReadLayout() => string.Join('\n', IptablesBackends.InUse(host)
+        .SelectMany(iptables => iptables.Rules(Filter, ForwardChain) ?? [])
+        .Concat(NftablesTable.Names(host.Namespace).Where(table => table.Contains(" meshnet_", StringComparison.Ordinal))));
+
+    public async Task RefreshAsync()
+    {
+        using CancellationTokenSource limit = new(EngineTimeout);
+        EngineNetwork? network = null;
+        List<int> senders = [];
+        try
+        {
+            network = await engine.InspectNetworkAsync(DockerBridge, limit.Token).ConfigureAwait(false);
+
+            // Swarm's own sandbox is listed too, but is no container.
+            foreach (EngineAttachment attachment in (network?.Attachments ?? []).Where(one => one.ContainerId.All(char.IsAsciiHexDigit)).Take(SendersMax))
+            {
+                if (await engine.InspectContainerAsync(attachment.ContainerId, limit.Token).ConfigureAwait(false) is { Running: true } container)
+                {
+                    senders.Add(container.ProcessId);
+                }
+            }
+        }
+        catch (Exception slow) when (slow is OperationCanceledException or EngineException { Fault: EngineFault.TimedOut })
+        {
+            // A busy engine must not end a problem, so what it said last still holds.
+            if (_docker is not null)
+            {
+                return;
+            }
+        }
+        catch (EngineException)
+        {
+            // The Docker actor reports an unreachable engine, whose rules may be in the making.
+            network = null;
+        }
+
+        _docker = network is null ? null : new(DockerGateway.From(network).Masquerades, [.. senders]);
+    }
+
+    public ImmutableArray<Problem> Check(params ImmutableArray<PortRange> ingress) => [.. Read(ingress).Problems()];
+
+    public bool LacksEgress(string bridge) => Probe(bridge) is { Outcome: EgressOutcome.Dropped } or { Outcome: EgressOutcome.NotMasqueraded, Masquerades: true };
+
+    /// <param name="ingress">The open ingress ports.</param>
+    public FirewallState Read(params ImmutableArray<PortRange> ingress)
+    {
+        ImmutableArray<string> tables = NftablesTable.Names(host.Namespace);
+        DockerdConfiguration? dockerd = DockerdConfiguration.Find();
+        ImmutableArray<ProbedBridge> probes = [.. new[] { DockerBridge, GatewayLinks.Bridge }.Select(Probe).OfType<ProbedBridge>()];
+        string[] links = probes.IsEmpty && host.Netlink.Links.Find("docker0") is null ? [] : [.. probes.Select(probe => probe.Name), _probe.Uplink()];
+        ImmutableArray<InboundTraffic> ports =
+            [.. ingress.Select(range => new InboundTraffic(range.Protocol, range.First) { Further = range.Count - 1 })];
+        return new(probes)
+        {
+            BlockedIngress = [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ports))],
+            HasDockerRules = _docker is null || tables.Contains(DockerTable.Name) || IptablesBackends.InUse(host).Any(HasDockerJumps),
+            IsManagedByDocker = dockerd?.IsOn("iptables"),
+            LacksHairpin = tables.Contains(DockerTable.Name) && dockerd?.IsOn("userland-proxy") == false && _docker is { Senders.IsEmpty: false },
+            HasFirewalld = tables.Contains("inet firewalld"),
+            IsForwarding = GatewaySwitches.IsForwarding(host.Namespace, "all"),
+            NotForwarding = [.. links.Where(link => !GatewaySwitches.IsForwarding(host.Namespace, link))],
+        };
+    }
+
+    /// <summary>Docker jumps once for each bridge until version 27, by an ipset in 28.0.0, and to DOCKER-FORWARD since then.</summary>
+    private static bool HasDockerJumps(IptablesCommand iptables) =>
+        (iptables.Rules(Filter, ForwardChain) ?? []).Any(rule =>
+            rule is $"-o {DockerBridge} -j DOCKER" or "-j DOCKER-FORWARD" || rule.EndsWith(" dst -j DOCKER", StringComparison.Ordinal))
+        && (iptables.Rules("nat", "PREROUTING") ?? []).Any(rule => rule.EndsWith("-j DOCKER", StringComparison.Ordinal));
+
+    /// <returns>Null if there is no such bridge.</returns>
+    private ProbedBridge? Probe(string bridge)
+    {
+        if (BridgeKernel.SubnetOf(host.Netlink, bridge) is not { } subnet)
+        {
+            return null;
+        }
+
+        DockerSide? docker = _docker;
+        ImmutableArray<int> senders = Senders(bridge);
+        EgressOutcome outcome = _probe.Run(bridge, senders);
+        if (outcome == EgressOutcome.Dropped)
+        {
+            string before = CountUserRefusals();
+            outcome = _probe.Run(bridge, senders);
+            outcome = outcome == EgressOutcome.Dropped && CountUserRefusals() != before ? EgressOutcome.Restricted : outcome;
+        }
+
+        return new(bridge, subnet, outcome) { Masquerades = bridge != DockerBridge || docker is not { Masquerades: false } };
+    }
+
+    private ImmutableArray<int> Senders(string bridge) =>
+        bridge == DockerBridge ? _docker?.Senders ?? [] : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(lease => lease.ProcessId)];
+
+    /// <summary>The rules of DOCKER-USER that may drop a packet, with their counters.</summary>
+    private string CountUserRefusals() => string.Join('\n', IptablesBackends.InUse(host)
+        .SelectMany(iptables => iptables.Run("-v", "-S", UserChain).Output.Split('\n'))
+        .Where(rule => rule.Split(" -j ") is [_, .., string target] && target.Split(' ')[0] is not ("RETURN" or "ACCEPT" or "LOG" or "NFLOG")));
+
+    /// <param name="Senders">The processes of some containers on docker_gwbridge.</param>
+    private sealed record DockerSide(bool Masquerades, ImmutableArray<int> Senders);
+}

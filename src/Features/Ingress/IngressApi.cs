@@ -1,0 +1,65 @@
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Http;
+using MeshNet.Messages;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace MeshNet.Features.Ingress;
+
+/// <summary>The HTTP routes for ingress ports. A mesh that has none is not queried.</summary>
+internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDisposable
+{
+    private readonly IMeshIngress _own = control.Service<IMeshIngress>();
+    private readonly SharedAnswers<MeshIngressRow[]> _ingress = new(TimeSpan.FromSeconds(4));
+
+    public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing)
+    {
+        JsonRoutes.Get(writing, "/meshnet/ingress", ModelJson.Default.IngressRowArray, context =>
+                _own.IngressAsync(context.RequestAborted))
+            .Describe("Lists the ingress ports, and whether they work on this host");
+        JsonRoutes.Get(reading, "/meshnet/survey/ingress", ModelJson.Default.MeshIngressRowArray, context =>
+            _ingress.GetAsync("", () => IngressAsync(context.RequestAborted), context.RequestAborted))
+            .Describe("Lists the ingress ports, and on which hosts they work")
+            .WithDescription("Cached for 4 s.");
+    }
+
+    public void Dispose() => _ingress.Dispose();
+
+    private async Task<MeshIngressRow[]> IngressAsync(CancellationToken cancellation)
+    {
+        IngressRow[] ports = await _own.IngressAsync(cancellation).ConfigureAwait(false);
+        if (ports.Length == 0)
+        {
+            return [];
+        }
+
+        List<(string Host, IngressRow[]? Ports)> hosts = [];
+        await foreach (HostResult result in control.Hosts.AskAllAsync(HostQuestion.Get("/meshnet/ingress"), HostAnswers.Timeout, cancellation).ConfigureAwait(false))
+        {
+            hosts.Add((result.Host.Name, HostAnswers.Read(result, ModelJson.Default.IngressRowArray).Answer));
+        }
+
+        return [.. ports.Select(port => Merge(port, hosts))];
+    }
+
+    private static MeshIngressRow Merge(IngressRow port, List<(string Host, IngressRow[]? Ports)> hosts)
+    {
+        ILookup<string, string> byError = hosts.OrderBy(host => host.Host, StringComparer.Ordinal).ToLookup(host => ErrorOf(host.Ports), host => host.Host);
+        return new(
+            port.Port,
+            port.Service,
+            port.Containers,
+            byError[""].Count(),
+            [.. byError.Where(same => same.Key.Length > 0).Select(same => new IngressFailure(same.Key, [.. same]))])
+        {
+            Unverified = hosts.SelectMany(host => host.Ports ?? [])
+                .FirstOrDefault(row => row.Port == port.Port && row.Unverified is not null)?.Unverified,
+        };
+
+        string ErrorOf(IngressRow[]? theirs) => theirs is null
+            ? "cannot be checked, because the host is unreachable"
+            : theirs.FirstOrDefault(row => row.Port == port.Port && row.Service == port.Service)?.Error ?? "is not known yet";
+    }
+}

@@ -1,0 +1,31 @@
+using MeshNet.Actors.Ingress;
+using MeshNet.Cli.Ingress;
+
+namespace MeshNet.Features.Ingress;
+
+public static class IngressFeature
+{
+    public static readonly Feature Ports = new(
+        host => IngressActor.Feature(
+            host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)),
+            host.Processes,
+            host.Settings.Ingress),
+        new ProblemFeature(
+            "Ingress",
+            [
+                IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
+                IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
+                IngressProblems.RangeOverlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
+                IngressProblems.NoListener,
+            ]))
+    {
+        Service = mesh => new MeshIngress(mesh),
+        Routes = control => new IngressApi(control),
+        Commands = (root, context) => root.Add(IngressCommand.Create(context)),
+        Remove = host =>
+        {
+            using IngressKernel kernel = new(host);
+            return kernel.Reconcile([]);
+        },
+    };
+}

@@ -1,0 +1,125 @@
+using MeshNet.Actors.Ingress;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Ingress;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Routes;
+using MeshNet.Messages;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Features.Ingress;
+
+/// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
+/// <param name="addresses">Those at which the ports open; none for all.</param>
+public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddress> addresses) : IIngressKernel, IDisposable
+{
+    private readonly ForwardRules _forward = new(host, IngressRules.Chain);
+    private readonly Ipv6Ports _ipv6 = new(host, addresses);
+    private readonly IngressConnections _connections = new(host);
+    private readonly ReservedPorts _ports = new(host, addresses);
+    private readonly AttachedContainers _containers = new(host);
+    private ImmutableArray<string> _forwarded = [];
+
+    /// <summary>What the rules were last written for.</summary>
+    private (ImmutableArray<IngressRoute> Routes, int[] Uplinks)? _written;
+
+    public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
+
+    public Ipv6Forwarding ReadIpv6() => _ipv6.Read();
+
+    public KernelResult Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
+
+    public KernelResult Reconcile(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: false);
+
+    public (long Count, int Limit) TakeRefusals() => (ConnectionLimit.TakeRefused(), ConnectionLimit.Max);
+
+    /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
+    public void Dispose() => _ports.Dispose();
+
+    private KernelResult Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
+    {
+        KernelResult result = new();
+        ImmutableArray<IngressRoute> open = _ports.Follow(ProxyUnlessForwarding(routes), result);
+        int[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
+        if (!isIncremental && _written is { } last
+            && !(last.Routes.SequenceEqual(open) && last.Uplinks.SequenceEqual(uplinks)))
+        {
+            // A change of the host, such as a new bridge, is no drift, so its edits must not count as a repair.
+            // Whatever fails here fails again below.
+            WriteRules(open, uplinks, isIncremental: true, new());
+        }
+
+        _written = (open, uplinks);
+        WriteRules(open, uplinks, isIncremental, result);
+        result.Try(KernelObject.Entry, "conntrack", () => _connections.Follow(open));
+        result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
+        string[] linked = [.. open.SelectMany(route => route.Containers, (_, container) => container.Id)];
+        result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(linked));
+        return result;
+    }
+
+    /// <summary>After a boot, IP forwarding is off until Docker starts, and DNAT would lose every packet.</summary>
+    private ImmutableArray<IngressRoute> ProxyUnlessForwarding(ImmutableArray<IngressRoute> routes)
+    {
+        return routes.IsEmpty || GatewaySwitches.IsForwarding(host.Namespace, "all")
+            ? routes
+            : [.. routes.Select(route => route with { Targets = [.. route.Targets.Select(Proxied)] })];
+
+        static IngressTarget Proxied(IngressTarget target) => target.IsHere ? target : target with { IsProxied = true };
+    }
+
+    private void WriteRules(ImmutableArray<IngressRoute> open, int[] uplinks, bool isIncremental, KernelResult result)
+    {
+        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
+        if (open.IsEmpty)
+        {
+            result.TryEdit(KernelObject.Rules, IngressRules.Table, table.Delete);
+            result.TryEdit(KernelObject.Rules, IngressRules.Chain, _forward.Delete);
+            _forwarded = [];
+        }
+        else
+        {
+            result.TryEdit(KernelObject.Rules, IngressRules.Table, () => isIncremental ? table.Replace() : table.Ensure());
+            ImmutableArray<string> forward = IngressRules.Forward(open);
+            if (!isIncremental || !forward.SequenceEqual(_forwarded))
+            {
+                result.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Ensure(forward));
+                _forwarded = forward;
+            }
+        }
+
+        result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _ipv6.Converge(open, uplinks, isIncremental, result));
+        IngressRoute[] large = [.. open.Where(route => route.Exclusion is null && RangeRules.IsLarge(route))];
+        NftablesTable ranges = new(RangeRules.Table, [], IngressRules.RangesBody(large, addresses), host.Namespace);
+        result.TryEdit(KernelObject.Rules, ranges.Name, () => large.Length == 0 ? ranges.Delete() : ranges.Ensure());
+    }
+
+    /// <summary>The indexes of the bridges that lead to other machines, such as br0. The rest lead to containers.</summary>
+    private int[] FindUplinkBridges()
+    {
+        IReadOnlyList<Link> links = host.Netlink.Links.List();
+        HashSet<int?> masters = [.. links.Where(port => !IsOfContainer(port)).Select(port => port.MasterIndex)];
+        return [.. links.Where(link => link.Kind == "bridge" && masters.Contains(link.Index)).Select(link => link.Index)];
+
+        // On a host that is itself a container, the uplink is a veth too, but has a name such as eth0.
+        static bool IsOfContainer(Link port) =>
+            port.Group == OverlayNames.LinkGroup || port.Name.StartsWith("veth", StringComparison.Ordinal);
+    }
+
+    private void FindDockersDrops(ImmutableArray<IngressRoute> open, KernelResult result)
+    {
+        DockerTable? docker = null;
+        foreach (IngressRoute route in open)
+        {
+            Problem? drop = IngressRules.OnBridges(route).Select(target => RouteView.InterfaceTo(host.Netlink, target.Address))
+                .Select(bridge => (docker ??= DockerTable.Read(host.Namespace)).FindDrop($"{route.Ports}", $"ingress port {route.Ports}", bridge, isRouted: false))
+                .FirstOrDefault(problem => problem is not null);
+            if (drop is not null)
+            {
+                result.Failed(KernelObject.Port, drop);
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using MeshNet.Actors.Firewall;
+using MeshNet.Actors.Ingress;
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Messages;
+using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Features.Ingress;
+
+/// <summary>Builds the CLI's rows for service ports.</summary>
+public static class IngressRows
+{
+    public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view, ImmutableArray<Problem> problems) => status.Ports.Select(port => new IngressRow(
+        port.Service.Place,
+        port.Service.Name,
+        [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
+        ErrorOf(port, view, problems))
+    {
+        Open = port.IsOpen,
+        Unverified = FindingOf(port, isCertain: false),
+    });
+
+    private static string ErrorOf(IngressPortStatus port, MeshView view, ImmutableArray<Problem> problems)
+    {
+        return port switch
+        {
+            { Route.Exclusion: { } exclusion } => $"is closed: {exclusion}",
+            { Error.Length: > 0 } => port.Error,
+            { RulesError: { } error } => $"lacks its firewall rules: {error}",
+            { Route.Targets.IsEmpty: true } => "has no reachable container",
+            _ when problems.FirstOrDefault(Blocks) is { } problem => problem.ToString(),
+            { AreHostsSilent: true } => "has containers only on hosts that do not respond",
+            _ when FindingOf(port, isCertain: true) is { } finding => $"fails: {finding}",
+            _ => "",
+        };
+
+        bool Blocks(Problem problem) =>
+            problem.Key == (FirewallProblems.IngressBlocked.Code, port.Service.Place) || CutsOff(problem, port, view);
+    }
+
+    private static string? FindingOf(IngressPortStatus port, bool isCertain) => port.Findings
+        .Where(one => isCertain == (one.Finding.Verdict != IngressVerdict.Unverified))
+        .Select(one => $"{TracePair.NameOf(one.Member.Endpoint)} {one.Finding.Reason}")
+        .FirstOrDefault();
+
+    /// <summary>There is no path to a host to which the port's connections may go.</summary>
+    private static bool CutsOff(Problem problem, IngressPortStatus port, MeshView view) =>
+        problem.Type == PathProblems.NoPath && !port.Route.Targets[0].IsHere
+        && port.Service.Members.Any(member => view.Nodes.GetValueOrDefault(member.Host)?.Name == problem.Subject);
+
+    private static string Describe(IngressMember member, MeshView view)
+    {
+        string host = view.Nodes.TryGetValue(member.Host, out NodeRecord? node) ? node.Name : member.Host.ToShortString();
+        string health = member.Endpoint.IsOnDeadHost ? " (host dead)" : member.IsHealthy ? "" : $" ({member.Endpoint.Record.Health.ToString().ToLowerInvariant()})";
+        return $"{TracePair.NameOf(member.Endpoint)} on {host}{health}";
+    }
+}

@@ -1,0 +1,194 @@
+using MeshNet.Linux.Conntrack;
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Ingress;
+using MeshNet.Linux.Interop;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Features.Ingress;
+
+/// <summary>
+/// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, from local
+/// containers, over IPv6 without <see cref="IngressRoute.Ipv6Targets"/>, and to hosts of 0.2.0 that are tunnelled or have an IPv6 underlay.
+/// These connections close when the daemon stops.
+/// </summary>
+internal sealed class ProxyListener : IDisposable
+{
+    private const int Backlog = 128;
+
+    private readonly NetworkNamespace _host;
+    private readonly Socket _socket;
+    private readonly ushort _port;
+
+    /// <summary>Null unless the kernel redirects a whole range to this listener.</summary>
+    private readonly ConntrackOperations? _connections;
+    private volatile IngressRoute _route;
+
+    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route, ushort port)
+    {
+        _host = host;
+        _socket = socket;
+        _route = route;
+        _port = port;
+        _connections = RangeRules.IsLarge(route) ? ConntrackOperations.Open(host) : null;
+    }
+
+    /// <summary>Where new connections go.</summary>
+    public IngressRoute Route
+    {
+        get => _route;
+        set => _route = value;
+    }
+
+    /// <param name="address">Null for all of this host's.</param>
+    /// <exception cref="SocketException">The port is not free.</exception>
+    public static ProxyListener Open(NetworkNamespace host, IngressRoute route, ushort port, IPAddress? address)
+    {
+        bool isTcp = route.Protocol == "tcp";
+        Socket socket = OpenSocket(host, isTcp ? SocketType.Stream : SocketType.Dgram);
+        try
+        {
+            socket.Bind(new IPEndPoint(address ?? (socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any), port));
+            if (isTcp)
+            {
+                socket.Listen(Backlog);
+            }
+
+            ProxyListener listener = new(host, socket, route, port);
+            if (isTcp)
+            {
+                Task.Run(listener.AcceptAsync).ObserveLoop("an ingress TCP listener");
+            }
+            else
+            {
+                Task.Run(new DatagramRelay(host, socket, listener.FindTargets).RunAsync).ObserveLoop("an ingress UDP listener");
+            }
+
+            return listener;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        _socket.Dispose();
+        _connections?.Dispose();
+    }
+
+    private ImmutableArray<IngressTarget> FindTargets(IPEndPoint client, IPAddress local)
+    {
+        IngressRoute route = _route;
+        ProtocolType protocol = route.Protocol == "tcp" ? ProtocolType.Tcp : ProtocolType.Udp;
+        try
+        {
+            ushort port = _connections?.FindOriginalPort(protocol, client, new(local, _port)) ?? _port;
+
+            // The operator's own rules may redirect a port from outside the range.
+            return route.TargetsOf(route.Ports.Contains(route.Protocol, port) ? port : _port);
+        }
+        catch (Exception unknown) when (unknown is IOException or ObjectDisposedException)
+        {
+            // The client is refused, because a guess could lead it to another port.
+            return [];
+        }
+    }
+
+    /// <summary>Opens a dual-stack socket, or an IPv4 one if the kernel has no IPv6.</summary>
+    private static Socket OpenSocket(NetworkNamespace host, SocketType type)
+    {
+        try
+        {
+            Socket socket = host.CreateSocket(AddressFamily.InterNetworkV6, type);
+            socket.DualMode = true;
+            return socket;
+        }
+        catch (SystemCallException)
+        {
+            return host.CreateSocket(AddressFamily.InterNetwork, type);
+        }
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (true)
+        {
+            Socket client;
+            try
+            {
+                client = await _socket.AcceptAsync().ConfigureAwait(false);
+            }
+            catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+            {
+                return;
+            }
+            catch (SocketException)
+            {
+                // The client has already disconnected, or file descriptors are temporarily exhausted.
+                await Task.Delay(TimeSpan.FromMilliseconds(10)).ConfigureAwait(false);
+                continue;
+            }
+
+            if (ConnectionLimit.TryEnter())
+            {
+                ProxyAsync(client).Observe("an ingress connection");
+            }
+            else
+            {
+                Refuse(client);
+            }
+        }
+    }
+
+    private async Task ProxyAsync(Socket client)
+    {
+        try
+        {
+            using Socket? server = await ConnectAsync(client).ConfigureAwait(false);
+            if (server is null)
+            {
+                Refuse(client);
+                return;
+            }
+
+            using (client)
+            {
+                await SocketRelay.RunAsync(client, server).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            ConnectionLimit.Leave();
+        }
+    }
+
+    /// <summary>Resets the connection, so that the client fails immediately.</summary>
+    private static void Refuse(Socket client)
+    {
+        client.LingerState = new LingerOption(enable: true, seconds: 0);
+        client.Dispose();
+    }
+
+    /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
+    private async Task<Socket?> ConnectAsync(Socket client)
+    {
+        ImmutableArray<IngressTarget> targets =
+            FindTargets((IPEndPoint)client.RemoteEndPoint!, ((IPEndPoint)client.LocalEndPoint!).Address);
+        List<IngressTarget> left = [.. targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
+        while (left.Count > 0)
+        {
+            IngressTarget target = left[Random.Shared.Next(left.Count)];
+            if (await SocketRelay.ConnectAsync(_host, new(target.Address, target.Port)).ConfigureAwait(false) is { } socket)
+            {
+                return socket;
+            }
+
+            left.RemoveAll(other => other == target);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,6 @@
+using MeshNet.Messages;
+
+namespace MeshNet.Features;
+
+/// <param name="Title">Its heading in the reference.</param>
+public sealed record ProblemFeature(string Title, ImmutableArray<ProblemType> Types);

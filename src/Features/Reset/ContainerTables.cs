@@ -1,0 +1,62 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Dns;
+using MeshNet.Linux.Dns;
+using MeshNet.Linux.Ingress;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Netlink;
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Features.Reset;
+
+/// <summary>The nftables tables that a daemon leaves in running containers for the next daemon.</summary>
+public static class ContainerTables
+{
+    /// <summary>Call it while the containers are still on their networks: that is how they are found.</summary>
+    public static async Task<ResetReport> RemoveAsync(IEngine engine, CancellationToken cancellation)
+    {
+        List<string> removed = [];
+        List<string> failures = [];
+        try
+        {
+            HashSet<string> ours =
+                [.. (await engine.ListNetworksAsync(cancellation).ConfigureAwait(false)).Where(network => network.Driver == EngineNames.Driver).Select(network => network.Id)];
+            foreach (EngineContainer container in await engine.ListContainersAsync(cancellation).ConfigureAwait(false))
+            {
+                if ((container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains))
+                    && await engine.InspectContainerAsync(container.Id, cancellation).ConfigureAwait(false) is { Running: true } running)
+                {
+                    Remove(running, removed, failures);
+                }
+            }
+        }
+        catch (EngineException error)
+        {
+            // An unreachable engine is reported when the networks are removed.
+            failures.AddRange(error.Fault == EngineFault.Unreachable ? [] : [$"DNS rules in containers: {error.Message}"]);
+        }
+
+        return new([.. removed], [.. failures]);
+    }
+
+    private static void Remove(EngineContainerDetails container, List<string> removed, List<string> failures)
+    {
+        try
+        {
+            using NetworkNamespace sandbox = NetworkNamespace.Open($"/proc/{container.ProcessId}/ns/net");
+            NftablesTable.Delete($"ip {SandboxRules.Table}", sandbox);
+            NftablesTable.Delete($"ip {VirtualIpRules.Table}", sandbox);
+            using RoutingNetlink netlink = RoutingNetlink.Open(sandbox);
+            new IngressEnd(sandbox, netlink).Remove();
+            if (EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id) && File.Exists(container.ResolverFile))
+            {
+                ContainerResolverFile.Restore(container.ResolverFile);
+            }
+
+            removed.Add($"removed the DNS rules from container {container.Name}");
+        }
+        catch (IOException refusal)
+        {
+            failures.Add($"DNS rules in container {container.Name}: {refusal.Message}");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Docker.Engine;
+
+namespace MeshNet.Features.Reset;
+
+/// <summary>MeshNet's networks in this host's engine.</summary>
+public sealed class EngineNetworks(EngineAdapter engine)
+{
+    private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
+    private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();
+
+    /// <summary>The sorted names of the running containers on these networks; empty if the engine is unreachable.</summary>
+    public async Task<ImmutableArray<string>> AttachedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            ImmutableArray<EngineNetwork> networks = await ListAsync(cancellation).ConfigureAwait(false);
+            return [.. networks.SelectMany(network => network.Attachments).Select(attachment => attachment.ContainerName).Distinct().Order(StringComparer.Ordinal)];
+        }
+        catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
+        {
+            // Without an engine no container is running, and RemoveAsync reports what remains.
+            return [];
+        }
+    }
+
+    /// <summary>Disconnects the containers. What remains is left to <see cref="RemoveAsync(CancellationToken)"/>, which reports it.</summary>
+    /// <returns>What was done.</returns>
+    public async Task<IReadOnlyList<string>> DisconnectAsync(CancellationToken cancellation)
+    {
+        List<string> done = [];
+        try
+        {
+            foreach (EngineNetwork network in await ListAsync(cancellation).ConfigureAwait(false))
+            {
+                await DisconnectAsync(network, done, cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (EngineException failure)
+        {
+            done.Add($"Docker did not disconnect all containers: {failure.Message}");
+        }
+
+        return done;
+    }
+
+    /// <summary>Disconnects remaining containers and removes the networks, including the gateway network if it is ours.</summary>
+    public async Task<ResetReport> RemoveAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            foreach (EngineNetwork network in await ListAsync(cancellation).ConfigureAwait(false))
+            {
+                await TryAsync($"network {network.Name} of this engine", () => RemoveAsync(network, cancellation)).ConfigureAwait(false);
+            }
+
+            await TryAsync("network docker_gwbridge", RemoveGatewayAsync).ConfigureAwait(false);
+        }
+        catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
+        {
+            _removed.Add("Docker is unreachable: if it still has meshnet networks, start it and run 'meshnet reset' again, or 'docker network rm' if meshnet is gone");
+        }
+
+        return new(_removed.ToImmutable(), _failures.ToImmutable());
+    }
+
+    private async Task<ImmutableArray<EngineNetwork>> ListAsync(CancellationToken cancellation)
+    {
+        ImmutableArray<EngineNetwork>.Builder networks = ImmutableArray.CreateBuilder<EngineNetwork>();
+        foreach (EngineNetwork network in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false))
+        {
+            if (network.Driver == EngineNames.Driver
+                && await engine.InspectNetworkAsync(network.Id, cancellation).ConfigureAwait(false) is { } whole)
+            {
+                networks.Add(whole);
+            }
+        }
+
+        return networks.ToImmutable();
+    }
+
+    private async Task DisconnectAsync(EngineNetwork network, ICollection<string> done, CancellationToken cancellation)
+    {
+        foreach (EngineAttachment attachment in network.Attachments)
+        {
+            // An endpoint without a container is identified by its name.
+            string target = attachment.ContainerId.Length == 0 ? attachment.ContainerName : attachment.ContainerId;
+            await engine.DisconnectAsync(network.Id, target, cancellation).ConfigureAwait(false);
+            done.Add($"disconnected {attachment.ContainerName} from network {network.Name}");
+        }
+    }
+
+    private async Task RemoveAsync(EngineNetwork network, CancellationToken cancellation)
+    {
+        await DisconnectAsync(network, _removed, cancellation).ConfigureAwait(false);
+        await engine.RemoveNetworkAsync(network.Id, cancellation).ConfigureAwait(false);
+        _removed.Add($"removed network {network.Name} from this engine");
+    }
+
+    private async Task RemoveGatewayAsync()
+    {
+        if (await new DockerGateway(engine).RemoveOwnAsync().ConfigureAwait(false))
+        {
+            _removed.Add("removed network docker_gwbridge from this engine");
+        }
+    }
+
+    private async Task TryAsync(string what, Func<Task> step)
+    {
+        try
+        {
+            await step().ConfigureAwait(false);
+        }
+        catch (EngineException error) when (error.Fault != EngineFault.Unreachable)
+        {
+            _failures.Add($"{what}: {error.Message}");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using MeshNet.Messages;
+
+namespace MeshNet.Hosting.Underlay;
+
+public static class UnderlayProblems
+{
+    public static readonly ProblemType<(string address, string @interface)> AddressLost = new(
+        "underlay-address-lost",
+        Severity.Critical,
+        "this host no longer has the address {address} that the others reach it at, and no new one has replaced it on {interface}. It resumes when the address is "
+        + "back; to move to another, set meshnet.advertise and reload the daemon",
+        Remedy.Inspect("ip address"))
+    {
+        Help = "The interface is down or has lost its DHCP lease. A host behind NAT moves to another interface by itself, but other hosts do not, and no host moves to a "
+            + "floating IP by itself.",
+    };
+
+    public static readonly ProblemType<(string configured, string address)> AdvertiseMissing = new(
+        "advertise-missing",
+        Severity.Warning,
+        "meshnet.advertise is {configured}, which is not an address of this host, so the others reach it at {address}. Set it to one that this host has, or leave it "
+        + "empty, and reload the daemon",
+        Remedy.Inspect("ip address"))
+    {
+        Help = "The settings were copied from another host, or the address has changed. Behind 1:1 NAT, the public address belongs in `advertise-external`.",
+    };
+
+    public static readonly ProblemType<(string error, string address, string name)> ExternalUnresolved = new(
+        "external-name-unresolved", Severity.Warning, "{error}. Until then, this host keeps advertising {address}", Remedy.Inspect("getent ahostsv4 {name}"))
+    {
+        Delay = TimeSpan.FromSeconds(30),
+        Help = "The DNS name in `advertise-external` no longer resolves, so a new public address would go unnoticed. Check the name's record and this host's DNS servers.",
+    };
+
+    public static readonly ProblemType<string> Unreadable = new(
+        "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", Remedy.Fix("systemctl restart meshnet"))
+    {
+        Help = "Until the addresses can be read again, the daemon does not notice if this host's address changes. The usual cause is too many open files.",
+    };
+
+    public static readonly ProblemType<(string address, string @interface, string error)> NotStored = new(
+        "underlay-not-stored",
+        Severity.Warning,
+        "this host's address {address} on {interface} was announced, but will not survive a restart, because it could not be written: {error}",
+        Remedy.Inspect("df -h"))
+    {
+        Help = "The state database is not writable. Free space or remount; the daemon retries by itself.",
+    };
+
+    public static readonly ProblemType<(string seconds, string error)> Unwatched = new(
+        "underlay-unwatched",
+        Severity.Warning,
+        "a change of this host's addresses takes up to {seconds} s to be noticed, because the kernel does not report it: {error}",
+        Remedy.Fix("systemctl restart meshnet"))
+    {
+        Help = "The netlink subscription failed, usually because of too many open files. The daemon polls, and subscribes again by itself.",
+    };
+
+    public static readonly ProblemType<(string count, string host, string hosts)> SameHostName = new(
+        "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", Remedy.Inspect("meshnet node ls"))
+    {
+        Help = "The hosts were probably made from one image. A host keeps the name that it joined with, so change the hostname of one, and then let it leave and join again.",
+    };
+}

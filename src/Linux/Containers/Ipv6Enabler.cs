@@ -1,0 +1,98 @@
+using System.Threading.Channels;
+using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Namespaces;
+
+namespace MeshNet.Linux.Containers;
+
+/// <summary>
+/// Keeps IPv6 enabled in a starting container. Docker disables it on every interface of a sandbox that has no Docker network with IPv6, and a container that
+/// joins by label gets its interface before Docker does that.
+/// </summary>
+public sealed class Ipv6Enabler : IDisposable
+{
+    private const string Switch = "/proc/sys/net/ipv6/conf/all/disable_ipv6";
+
+    /// <summary>Longer than any container start that Docker itself does not time out.</summary>
+    private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(30);
+
+    private readonly ContainerSide _container;
+    private readonly NetworkMonitor _monitor;
+    private readonly Action<string> _refused;
+
+    private Ipv6Enabler(ContainerSide container, Action<string> refused)
+    {
+        _container = container;
+        _refused = refused;
+        _monitor = NetworkMonitor.Open(container.Namespace, watchAddresses: true);
+    }
+
+    /// <summary>Attaches a container, and attaches it again once Docker has disabled IPv6.</summary>
+    /// <param name="attach">Enables IPv6 and assigns the interface's addresses. Idempotent.</param>
+    /// <param name="refused">Called with the reason if the second attempt fails, from any thread.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    /// <returns>A task that completes once Docker can no longer disable IPv6. It never faults.</returns>
+    public static Task Run(int processId, Action attach, Action<string> refused)
+    {
+        // Subscribe before the interface has addresses, so that their removal is not missed.
+        Ipv6Enabler enabler = new(ContainerSide.Open(processId), refused);
+        try
+        {
+            attach();
+        }
+        catch
+        {
+            enabler.Dispose();
+            throw;
+        }
+
+        return enabler.KeepAsync(processId, attach);
+    }
+
+    public void Dispose()
+    {
+        _monitor.Dispose();
+        _container.Dispose();
+    }
+
+    private async Task KeepAsync(int processId, Action attach)
+    {
+        using CancellationTokenSource start = new(s_startMax);
+        try
+        {
+            while (!IsSwitchedOff())
+            {
+                await _monitor.Events.ReadAsync(start.Token).ConfigureAwait(false);
+            }
+
+            attach();
+        }
+        catch (Exception refusal) when (refusal is IOException or UnauthorizedAccessException && IsThere(processId))
+        {
+            _refused(refusal.Message);
+        }
+        catch (Exception end) when (end is IOException or UnauthorizedAccessException or OperationCanceledException or ChannelClosedException)
+        {
+            // The container has exited, or Docker left IPv6 enabled: there is nothing to restore.
+        }
+        finally
+        {
+            Dispose();
+        }
+    }
+
+    /// <summary>Whether the process still has the namespace that is watched.</summary>
+    private bool IsThere(int processId)
+    {
+        try
+        {
+            using NetworkNamespace present = NetworkNamespace.OpenOfProcess(processId);
+            return present.Inode == _container.Namespace.Inode;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private bool IsSwitchedOff() => _container.Namespace.Run(() => File.ReadAllText(Switch).Trim() != "0");
+}

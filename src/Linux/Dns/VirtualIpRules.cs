@@ -1,0 +1,143 @@
+using System.Buffers.Binary;
+using MeshNet.Linux.Conntrack;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Linux.Dns;
+
+/// <summary>
+/// DNAT rules that balance a sandbox's new connections to a virtual IP (VIP) across its containers (ADR 44), also those that it forwards. Established connections
+/// keep their backend, even while the daemon is down.
+/// </summary>
+/// <param name="path">The sandbox's name in messages.</param>
+public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
+{
+    /// <summary>The nftables table's name, the same in every sandbox.</summary>
+    public const string Table = "meshnet-services";
+
+    private const byte Udp = 17;
+
+    private const string Balance = "balance";
+    private const string TcpTimeouts = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_";
+
+    /// <summary>The rules drop a datagram to this address, and the sender's error proves that they are in place.</summary>
+    private static readonly IPEndPoint s_canary = new(IPAddress.Parse("127.0.0.13"), 9);
+
+    /// <summary>The rules that were installed last; null if that failed. Empty at first, so that a sandbox without VIPs costs no nftables call.</summary>
+    private volatile string? _installed = "";
+
+    /// <summary>The sandbox is known to have no rules.</summary>
+    public bool AreEmpty => _installed is "";
+
+    /// <summary>Whether something in the container has removed the rules.</summary>
+    public bool AreMissing()
+    {
+        if (_installed is not { Length: > 0 })
+        {
+            return false;
+        }
+
+        try
+        {
+            using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+            socket.SendTo([0], s_canary);
+            return true;
+        }
+        catch (Exception failure) when (failure is SocketException or IOException)
+        {
+            // Dropped as it should be. If it could not be sent at all, the next check decides.
+            return false;
+        }
+    }
+
+    /// <summary>Installs the rules, unless they are in place.</summary>
+    /// <returns>Has an edit only if they were removed by somebody else, and work again.</returns>
+    public KernelResult Apply(ImmutableArray<VirtualIp> addresses)
+    {
+        KernelResult result = new();
+        string wanted = addresses.IsEmpty ? "" : Rules(addresses);
+        bool wereRemoved = AreMissing();
+        if (wanted == _installed && !wereRemoved)
+        {
+            return result;
+        }
+
+        _installed = null;
+        if (!result.Try(KernelObject.Rules, Table, () => Install(wanted, addresses)))
+        {
+            return result;
+        }
+
+        _installed = wanted;
+        return AreMissing() ? result.Failed(KernelObject.Rules, Table, "their rules have no effect: a firewall inside the container removes or bypasses them")
+            : result.Edited(wereRemoved ? $"restored their rules in the sandbox {path}" : null);
+    }
+
+    /// <summary>The VIPs that the kernel has in a sandbox, whatever the daemon meant to install.</summary>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public static ImmutableArray<VirtualIp> Read(NetworkNamespace sandbox) =>
+    [
+        .. from rule in NftablesRule.List($"ip {Table}", sandbox)
+           where rule.Chain == Balance && !rule.MapValues.IsEmpty
+           from address in Addresses(rule.Matches.SelectMany(match => match.Values)).Take(1)
+           select new VirtualIp(address, [.. Addresses(rule.MapValues)]),
+    ];
+
+    private static IEnumerable<uint> Addresses(IEnumerable<byte[]> values) =>
+        values.Where(value => value.Length == sizeof(uint)).Select(value => BinaryPrimitives.ReadUInt32BigEndian(value));
+
+    private void Install(string rules, ImmutableArray<VirtualIp> addresses)
+    {
+        if (addresses.IsEmpty)
+        {
+            NftablesTable.Delete($"ip {Table}", sandbox);
+            return;
+        }
+
+        NftablesRunner.Replace($"ip {Table}", rules, sandbox);
+        KeepHalfClosedConnections();
+        DeleteStaleUdpFlows(sandbox, addresses);
+    }
+
+    /// <summary>
+    /// Conntrack forgets a half-closed connection after 60 idle seconds, and a later answer is then no longer translated. A timeout policy in our table would be
+    /// detached from its connections whenever the table is replaced, so the namespace's own timeout is raised.
+    /// </summary>
+    private void KeepHalfClosedConnections() => sandbox.Run(() => File.WriteAllText($"{TcpTimeouts}close_wait", File.ReadAllText($"{TcpTimeouts}established")));
+
+    /// <summary>Deletes conntrack entries of removed backends: a continuous UDP sender is one flow, and would stick to a stopped container.</summary>
+    public static void DeleteStaleUdpFlows(NetworkNamespace inside, ImmutableArray<VirtualIp> addresses)
+    {
+        Dictionary<IPAddress, HashSet<IPAddress>> containers = addresses.ToDictionary(
+            address => Ipv4.ToAddress(address.Address), address => address.Containers.Select(Ipv4.ToAddress).ToHashSet());
+        using ConntrackOperations connections = ConntrackOperations.Open(inside);
+        connections.Delete(connections.List((protocol, _) => protocol == Udp).Where(entry =>
+            containers.TryGetValue(entry.Destination, out HashSet<IPAddress>? present) && !present.Contains(entry.Responder)));
+    }
+
+    public static string Rules(ImmutableArray<VirtualIp> addresses) =>
+        $$"""
+        table ip {{Table}} {
+            chain {{Balance}} {
+                ip daddr {{s_canary.Address}} udp dport {{s_canary.Port}} drop
+        {{string.Join('\n', addresses.Select(Rule))}}
+            }
+            chain connections {
+                type nat hook output priority -110; policy accept;
+                jump {{Balance}}
+            }
+            chain forwarded {
+                type nat hook prerouting priority -110; policy accept;
+                jump {{Balance}}
+            }
+        }
+
+        """;
+
+    public static string Rule(VirtualIp address)
+    {
+        string containers = string.Join(", ", address.Containers.Select((container, index) => $"{index} : {Ipv4.ToText(container)}"));
+        return $"        ip daddr {Ipv4.ToText(address.Address)} dnat to numgen random mod {address.Containers.Length} map {{ {containers} }}";
+    }
+}

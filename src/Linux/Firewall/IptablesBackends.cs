@@ -1,0 +1,23 @@
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Linux.Firewall;
+
+/// <summary>
+/// Finds the iptables backends, nft and legacy, that filter on this host. A packet must pass both, and a Docker from a snap, or one that started before
+/// <c>update-alternatives</c> ran, may not use the one that <c>iptables</c> stands for.
+/// </summary>
+public static class IptablesBackends
+{
+    /// <summary>The default backend, and the other one if Docker has written to it.</summary>
+    public static IEnumerable<IptablesCommand> InUse(GatewayHost host, AddressFamily family = AddressFamily.InterNetwork)
+    {
+        bool isIpv6 = family == AddressFamily.InterNetworkV6;
+        IptablesCommand usual = isIpv6 ? host.Iptables.ForIpv6() : host.Iptables;
+
+        // Asking iptables-legacy would load its modules and create its tables. Without its filter table, and with nft as the default, there is nothing else.
+        bool hasLegacy = IptablesCache.HasLegacyTable(host.Namespace, isIpv6, ForwardRules.Filter);
+        return hasLegacy && usual.FindOtherBackend() is { } other && other.Rules(ForwardRules.Filter, ForwardRules.UserChain) is not null
+            ? [usual, other]
+            : [usual];
+    }
+}

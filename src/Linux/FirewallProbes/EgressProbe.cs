@@ -1,0 +1,157 @@
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Routes;
+
+namespace MeshNet.Linux.FirewallProbes;
+
+/// <summary>
+/// Tests egress with a real packet. It is sent from a container's namespace to a documentation address, passes the host's routing, filters and NAT, and is
+/// counted and dropped just before it would leave.
+/// </summary>
+public sealed class EgressProbe(GatewayHost host)
+{
+    public const string Table = "ip meshnet_probe";
+
+    public const int DiscardPort = 9;
+
+    /// <summary>If the table is flushed at the wrong moment, the packet still ends at the first router.</summary>
+    public const short TimeToLive = 2;
+
+    private const int Tries = 3;
+    private const int ContainersMax = 8;
+
+    /// <summary>The packet may have to wait for ARP.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Each bridge has its own destination and counters. Concurrent probes of one bridge may share them, since they have the same outcome.</summary>
+    private static readonly (string Bridge, IPAddress To)[] Paths =
+        [(EngineGateway.NetworkName, IPAddress.Parse("203.0.113.253")), (GatewayLinks.Bridge, IPAddress.Parse("203.0.113.254"))];
+
+    private readonly NftablesTable _table = new(Table, Counters, Body, host.Namespace);
+
+    public static ImmutableArray<string> Counters => [.. Paths.SelectMany(path => new[] { $"{path.Bridge}_in", $"{path.Bridge}_out", $"{path.Bridge}_nat" })];
+
+    public static IEnumerable<string> Bridges => Paths.Select(path => path.Bridge);
+
+    public static string Body => $$"""
+        chain prerouting {
+            type filter hook prerouting priority -400; policy accept;
+        {{Rules(bridge => $"iifname \"{bridge}\" counter name {bridge}_in")}}
+        }
+        chain postrouting {
+            type filter hook postrouting priority 400; policy accept;
+        {{Rules(bridge => $"ct status snat counter name {bridge}_nat")}}
+        {{Rules(bridge => $"counter name {bridge}_out drop")}}
+        }
+        {{IngressProbe.Body}}
+        """;
+
+    /// <summary>The interface by which containers reach the outside; empty if the host has no such route.</summary>
+    public string Uplink() => RouteView.InterfaceTo(host.Netlink, Paths[0].To);
+
+    /// <param name="processes">Of containers on the bridge. The first whose packet reaches the host decides.</param>
+    public EgressOutcome Run(string bridge, IEnumerable<int> processes)
+    {
+        if (host.Netlink.Links.Find(bridge) is not { } link || Uplink().Length == 0)
+        {
+            return EgressOutcome.Untested;
+        }
+
+        foreach (int process in processes.Take(ContainersMax))
+        {
+            IPAddress to = Paths.Single(path => path.Bridge == bridge).To;
+            if (Inside(process, link, to, (container, _) => Send(container, bridge, to)) is var outcome and not EgressOutcome.Untested)
+            {
+                return outcome;
+            }
+        }
+
+        return EgressOutcome.Untested;
+    }
+
+    /// <summary>The ingress ports that containers on a bridge cannot reach.</summary>
+    /// <param name="processes">As for <see cref="Run"/>.</param>
+    public ImmutableArray<InboundTraffic> FindBlocked(string bridge, IEnumerable<int> processes, ImmutableArray<InboundTraffic> ports)
+    {
+        if (ports.IsEmpty || host.Netlink.Links.Find(bridge) is not { } link)
+        {
+            return [];
+        }
+
+        foreach (int process in processes.Take(ContainersMax))
+        {
+            _table.Ensure();
+            ImmutableArray<InboundTraffic>? blocked = Inside(
+                process, link, Paths[0].To, (container, gateway) => IngressProbe.Run(_table, container, gateway, [.. ports.Select(port => port with { Link = bridge })]));
+            if (blocked is not null)
+            {
+                return blocked.Value;
+            }
+        }
+
+        return [];
+    }
+
+    public void Remove() => _table.Delete();
+
+    private static string Rules(Func<string, string> action) =>
+        string.Join('\n', Paths.Select(path => $"    ip daddr {path.To} udp dport {DiscardPort} {action(path.Bridge)}"));
+
+    /// <summary>Runs a step with a container's namespace and its gateway on the bridge.</summary>
+    /// <returns>The default if the container has ended, or routes the packet elsewhere, such as into its VPN.</returns>
+    private T? Inside<T>(int process, Link bridge, IPAddress to, Func<NetworkNamespace, IPAddress, T> step)
+    {
+        IPAddress[] gateways = [.. host.Netlink.Addresses.List().Where(address => address.LinkIndex == bridge.Index).Select(address => address.Address)];
+        try
+        {
+            using ContainerSide container = ContainerSide.Open(process);
+            return container.Netlink.Routes.Lookup(to).Gateway is { } gateway && gateways.Contains(gateway) ? step(container.Namespace, gateway) : default;
+        }
+        catch (Exception gone) when (gone is (IOException or SocketException) and not NftablesException)
+        {
+            return default;
+        }
+    }
+
+    private EgressOutcome Send(NetworkNamespace container, string bridge, IPAddress to)
+    {
+        using Socket socket = container.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+        socket.Ttl = TimeToLive;
+        socket.Connect(to, DiscardPort);
+        _table.Ensure();
+        TableContents? before = _table.Read();
+        TableContents? after = before;
+        for (int attempt = 0; attempt < Tries && after is not null; attempt++)
+        {
+            // A send fails if the container's own firewall drops the packet, or the last one was rejected. The counters tell which.
+            socket.Send(ReadOnlySpan<byte>.Empty, SocketFlags.None, out _);
+            after = _table.Read();
+            if (HasCounted("out"))
+            {
+                return HasCounted("nat") ? EgressOutcome.Passed : EgressOutcome.NotMasqueraded;
+            }
+
+            socket.Poll(Timeout, SelectMode.SelectRead);
+        }
+
+        return HasCounted("in") ? EgressOutcome.Dropped : EgressOutcome.Untested;
+
+        bool HasCounted(string stage) => after?.PacketsOf($"{bridge}_{stage}") > before?.PacketsOf($"{bridge}_{stage}");
+    }
+}
+
+/// <summary>What became of a probe packet from a container to the outside.</summary>
+public enum EgressOutcome
+{
+    /// <summary>No container could send one, or the host has no route to the outside.</summary>
+    Untested,
+    Passed,
+    NotMasqueraded,
+    Dropped,
+
+    /// <summary>Dropped by a rule in DOCKER-USER, which is the operator's.</summary>
+    Restricted,
+}

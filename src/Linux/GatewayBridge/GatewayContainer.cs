@@ -1,0 +1,123 @@
+using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Routes;
+
+namespace MeshNet.Linux.GatewayBridge;
+
+/// <summary>Connects one container to the gateway bridge: adds its veth, address and default route if they are missing.</summary>
+public static class GatewayContainer
+{
+    /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
+    private const uint DefaultRouteMetric = 100;
+
+    /// <param name="port">Our end of its veth, if there is one.</param>
+    public static void Ensure(
+        GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
+    {
+        MacAddress mac = GatewayDevices.MacOf(lease.Address);
+        string name = GatewayLinks.NameOf(lease.Endpoint);
+        bool isNew = false;
+        Link? inside = container.Netlink.Links.List().FirstOrDefault(link => link.Mac == mac);
+        if (port is not null && inside is not null && port.PeerIndex == inside.Index && inside.PeerIndex == port.Index)
+        {
+            devices.RepairPort(port, bridge, result);
+        }
+        else
+        {
+            // An existing port belongs to a previous sandbox of the container.
+            if (port is not null)
+            {
+                devices.Delete(name);
+            }
+
+            string interfaceName = container.InterfaceFor(mac, lease.FirstInterface);
+            devices.CreateVeth(lease, bridge, interfaceName, container.Namespace);
+            inside = container.Netlink.Links.Get(interfaceName);
+            isNew = true;
+            result.Edited($"created {name}");
+        }
+
+        EnsureAddress(container, plan, lease, inside, result);
+        if (plan.Ipv6 is not null)
+        {
+            EnsureIpv6(devices, plan, lease, inside.Name, isNew, result);
+        }
+    }
+
+    /// <param name="isNew">The container may still be starting, so Docker may yet disable IPv6 in it.</param>
+    private static void EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string interfaceName, bool isNew, KernelResult result)
+    {
+        if (isNew)
+        {
+            _ = Ipv6Enabler.Run(
+                lease.ProcessId,
+                () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
+                reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(ShortId(lease), (container: $"container {ShortId(lease)}", what: "IPv6 egress", reason))));
+        }
+        else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
+        {
+            result.Edited($"configured IPv6 egress on {interfaceName}");
+        }
+    }
+
+    private static string ShortId(GatewayLease lease) => lease.ContainerId[..Math.Min(12, lease.ContainerId.Length)];
+
+    private static void EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, KernelResult result)
+    {
+        InterfaceAddress address = new(inside.Index, Ipv4.ToAddress(lease.Address), plan.Subnet.PrefixLength);
+        if (!container.Netlink.Addresses.List().Contains(address))
+        {
+            container.Netlink.Addresses.Add(address);
+            result.Edited($"gave {inside.Name} the address {address}");
+        }
+
+        if (!inside.IsUp)
+        {
+            container.Netlink.Links.Set(inside.Index, new LinkChange { Up = true });
+            result.Edited($"set {inside.Name} up");
+        }
+
+        bool hasDefault = container.Netlink.Routes.List().Any(route =>
+            route.IsDefault && route.Destination.BaseAddress.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork);
+        if (!hasDefault)
+        {
+            container.Netlink.Routes.Add(new Route(new IPNetwork(IPAddress.Any, 0))
+            {
+                Gateway = Ipv4.ToAddress(plan.Gateway),
+                LinkIndex = inside.Index,
+                Metric = DefaultRouteMetric,
+            });
+            result.Edited($"routed {ShortId(lease)} through {Ipv4.ToText(plan.Gateway)}");
+        }
+    }
+}
+
+/// <summary>Adds the IPv6 address and default route of a container's egress interface, if they are missing.</summary>
+internal static class ContainerIpv6
+{
+    /// <param name="name">The name of the container's interface on the gateway bridge.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    public static bool Ensure(int processId, GatewayPlan plan, GatewayLease lease, string name)
+    {
+        using ContainerSide container = ContainerSide.Open(processId);
+        int index = container.Netlink.Links.Get(name).Index;
+        InterfaceAddress address = new(index, plan.Ipv6Of(lease), plan.Ipv6!.Value.PrefixLength);
+        bool isAddressed = container.Netlink.Addresses.List().Contains(address);
+        if (!isAddressed)
+        {
+            InterfaceIpv6.Enable(container.Namespace, name);
+            container.Netlink.Addresses.Add(address);
+        }
+
+        bool isRouted = container.Netlink.Routes.List().Any(route =>
+            route.IsDefault && route.Metric != OverlayGateway.LastMetric && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6);
+        if (!isRouted)
+        {
+            container.Netlink.Routes.Add(new Route(new IPNetwork(IPAddress.IPv6Any, 0)) { Gateway = plan.Ipv6Gateway, LinkIndex = index });
+        }
+
+        return !isAddressed || !isRouted;
+    }
+}

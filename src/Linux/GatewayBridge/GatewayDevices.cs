@@ -1,0 +1,154 @@
+using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.GatewayBridge;
+
+/// <summary>The links of our gateway bridge in the host's namespace: the bridge with its address, and its end of each container's veth.</summary>
+public sealed class GatewayDevices(GatewayHost host)
+{
+    /// <inheritdoc cref="GatewayHost.Warn"/>
+    public Action<Problem> Warn => host.Warn;
+
+    private LinkOperations Links => host.Netlink.Links;
+
+    /// <summary>The bridge's subnet in the kernel; null if there is no bridge or it has no IPv4 address.</summary>
+    public Block? Subnet()
+    {
+        if (Links.Find(GatewayLinks.Bridge) is not { } bridge)
+        {
+            return null;
+        }
+
+        InterfaceAddress? address = host.Netlink.Addresses.List().FirstOrDefault(candidate =>
+            candidate.LinkIndex == bridge.Index && candidate.Address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork);
+        return address is null ? null : Block.Containing(Ipv4.ToUnit(address.Address), (byte)address.PrefixLength);
+    }
+
+    /// <summary>Creates or repairs the bridge.</summary>
+    /// <returns>Its index.</returns>
+    public int EnsureBridge(GatewayPlan plan, KernelResult result)
+    {
+        Link? bridge = Links.Find(GatewayLinks.Bridge);
+        if (bridge is null)
+        {
+            Links.CreateBridge(new NewLink
+            {
+                Name = GatewayLinks.Bridge,
+                // Without a fixed MAC, a bridge adopts a port's MAC and changes it when that port is removed.
+                Mac = MacOf(plan.Gateway),
+                Group = OverlayNames.LinkGroup,
+                Up = true,
+            });
+            bridge = Links.Get(GatewayLinks.Bridge);
+            Links.AddAlternativeName(bridge.Index, GatewayLinks.FullName);
+            result.Edited($"created bridge {GatewayLinks.Bridge}");
+        }
+        else if (!bridge.IsUp)
+        {
+            Links.Set(bridge.Index, new LinkChange { Up = true });
+            result.Edited($"set {GatewayLinks.Bridge} up");
+        }
+
+        EnsureAddress(new(bridge.Index, Ipv4.ToAddress(plan.Gateway), plan.Subnet.PrefixLength), result);
+        if (plan.Ipv6 is { } ipv6)
+        {
+            InterfaceIpv6.Enable(host.Namespace, GatewayLinks.Bridge);
+            EnsureAddress(new(bridge.Index, plan.Ipv6Gateway!, ipv6.PrefixLength), result);
+        }
+
+        return bridge.Index;
+    }
+
+    private void EnsureAddress(InterfaceAddress wanted, KernelResult result)
+    {
+        if (!host.Netlink.Addresses.List().Contains(wanted))
+        {
+            host.Netlink.Addresses.Add(wanted);
+            result.Edited($"gave {GatewayLinks.Bridge} the address {wanted}");
+        }
+    }
+
+    /// <summary>The host ends of the veths, by name.</summary>
+    public IReadOnlyDictionary<string, Link> Ports() =>
+        Links.List().Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name)).ToDictionary(link => link.Name);
+
+    /// <summary>Removes the veths that belong to no lease.</summary>
+    public void RemoveUnknown(GatewayPlan plan, IReadOnlyDictionary<string, Link> ports, KernelResult result)
+    {
+        HashSet<string> known = [.. plan.Leases.Keys.Select(GatewayLinks.NameOf)];
+        Link[] unknown = [.. ports.Values.Where(link => !known.Contains(link.Name)).OrderBy(link => link.Name, StringComparer.Ordinal)];
+        if (unknown.Length == 0)
+        {
+            return;
+        }
+
+        Links.DeleteAll(unknown.Select(link => link.Index));
+        foreach (Link link in unknown)
+        {
+            result.Edited($"removed {link.Name}");
+        }
+    }
+
+    /// <summary>Creates a lease's veth, with the container's end down and without an address.</summary>
+    public void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)
+    {
+        string name = GatewayLinks.NameOf(lease.Endpoint);
+        Links.CreateVeth(new NewVeth
+        {
+            Name = name,
+            Up = true,
+            MasterIndex = bridge,
+            Group = OverlayNames.LinkGroup,
+            Peer = new VethPeer
+            {
+                Name = interfaceName,
+                Mac = MacOf(lease.Address),
+                Group = OverlayNames.LinkGroup,
+                Namespace = container,
+            },
+        });
+        Links.Set(Links.Get(name).Index, new LinkChange { Isolated = true });
+    }
+
+    /// <summary>Repairs drift on the host end of a veth.</summary>
+    public void RepairPort(Link port, int bridge, KernelResult result)
+    {
+        LinkChange change = new()
+        {
+            Up = port.IsUp ? null : true,
+            MasterIndex = port.MasterIndex == bridge ? null : bridge,
+        };
+        if (change != new LinkChange())
+        {
+            Links.Set(port.Index, change);
+            result.Edited($"set {port.Name} {change}");
+        }
+
+        // A port that is added to the bridge starts without isolation.
+        if (change.MasterIndex is not null)
+        {
+            Links.Set(port.Index, new LinkChange { Isolated = true });
+        }
+    }
+
+    /// <summary>
+    /// Isolates a port from the other isolated ones, which holds even after a firewall flush. Hairpin NAT cannot pass between such ports, so one with published
+    /// ports is open, and only <see cref="HairpinRules.Isolation"/> guards it.
+    /// </summary>
+    public void SetIsolation(Link port, bool isOpen, KernelResult result)
+    {
+        if (port.IsIsolated != !isOpen || port.IsHairpin != isOpen)
+        {
+            Links.Set(port.Index, new LinkChange { Isolated = !isOpen, Hairpin = isOpen });
+            result.Edited(isOpen ? $"set {port.Name} hairpin on" : $"isolated {port.Name}");
+        }
+    }
+
+    /// <returns>True if the link existed.</returns>
+    public bool Delete(string name) => Links.Delete(name);
+
+    /// <summary>Derived from the address, so a reused address has the same MAC and no neighbour entry on this host goes stale.</summary>
+    public static MacAddress MacOf(uint address) => MacAddress.LocallyAdministered(0x42_0000_0000UL | address);
+}

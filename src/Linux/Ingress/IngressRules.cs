@@ -1,0 +1,236 @@
+using MeshNet.Linux.Bridges;
+using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Transit;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Linux.Ingress;
+
+/// <summary>Firewall rules for service ports: our own nftables table, replaced as a whole, and accept rules for Docker's FORWARD chain.</summary>
+public static class IngressRules
+{
+    /// <summary>nftables' family and name of the table.</summary>
+    public const string Table = $"ip {Chain}";
+
+    public const string Ipv6Table = $"ip6 {Chain}";
+
+    /// <summary>The iptables chain that FORWARD jumps to.</summary>
+    public const string Chain = "meshnet_ingress";
+
+    private static readonly IPNetwork s_linkLocal = IPNetwork.Parse("fe80::/10");
+
+    /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>
+    public static ImmutableArray<string> Forward(IEnumerable<IngressRoute> routes) =>
+    [
+        $"-i {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
+        $"-o {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
+        .. routes.Where(route => route.Exclusion is null).Select(route =>
+            $"-p {route.Protocol} -m conntrack --ctstate DNAT "
+            + $"--ctorigdstport {route.Ports.Numbers.Replace('-', ':')} -j ACCEPT"),
+    ];
+
+    /// <summary>The body of <see cref="RangeRules.Table"/>.</summary>
+    public static string RangesBody(IngressRoute[] routes, ImmutableArray<IPAddress> addresses) =>
+        RangeRules.Body(routes, Entry(addresses, "ip", "ip6"));
+
+    /// <summary>This host's containers that DNAT leads to by their egress interface.</summary>
+    public static IEnumerable<IngressTarget> OnBridges(IngressRoute route) => Translated(route).Where(IsOnBridge);
+
+    /// <summary>
+    /// DNAT is skipped for local containers, whose addresses other hosts use too, and cannot be used for 127.0.0.1. That traffic reaches the port
+    /// itself, where the proxy handles it.
+    /// </summary>
+    /// <param name="addresses">Those at which the ports open; none for all.</param>
+    /// <param name="uplinks">The indexes of the bridges that lead to other machines.</param>
+    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params int[] uplinks) => $$"""
+        {{Forwarding([.. routes.Select(route => route with { Targets = Translated(route), ProxiedClients = [] })], TransitAddresses.V4, addresses, uplinks)}}
+        chain output {
+            type nat hook output priority -104; policy accept;
+            ip daddr 127.0.0.0/8 accept
+            {{Entry(addresses, "ip")}}
+        }
+        # A host without a transit link replies through this one only if it sees this one's address.
+        chain postrouting {
+            type nat hook postrouting priority srcnat; policy accept;
+        {{string.Concat(routes.SelectMany(Elsewhere))}}
+        {{string.Concat(Hops(routes.SelectMany(route => Translated(route))).SelectMany(Ambiguous))}}
+        }
+
+        """;
+
+    /// <summary>The same for <see cref="IngressRoute.Ipv6Targets"/>. This host's own connections, and link-local ones, are proxied too.</summary>
+    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params int[] uplinks) => Forwarding(
+        [.. routes.Select(route => route with { Targets = route.Ipv6Targets, ProxiedClients = [s_linkLocal, .. route.ProxiedClients] })],
+        TransitAddresses.V6,
+        addresses,
+        uplinks);
+
+    /// <summary>The chains that both address families have.</summary>
+    /// <param name="routes">With only the targets of that family.</param>
+    private static string Forwarding(
+        IngressRoute[] routes, TransitAddresses family, ImmutableArray<IPAddress> addresses, int[] uplinks)
+    {
+        string ip = family.Keyword;
+        IEnumerable<IngressRoute> open = routes.Where(route => route.Exclusion is null);
+        return $$"""
+            {{string.Concat(routes.SelectMany(Targets))}}
+            chain ports {
+            {{string.Concat(open.Select(RangeRules.SkipTaken))}}
+            {{string.Concat(open.Select(route => OwnCalls(route, family) + Proxied(route) + Port(route)))}}
+            }
+            # A connection has no zone while the transit table is missing, and could then get no reply.
+            chain transit {
+                ct original zone 0 drop
+            {{string.Concat(routes.Select(route => UnlistedHosts(route, family) + Port(route)))}}
+            }
+            chain prerouting {
+                type nat hook prerouting priority -104; policy accept;
+                iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
+                meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iif != {uplink} "))}}accept
+            {{string.Concat(open.Select(RangeRules.SkipListeners))}}
+                {{Entry(addresses, ip)}}
+            }
+            {{UdpSources(routes, family)}}
+            # An ingress link carries only replies. The transit table makes those for other hosts forwardable.
+            chain links {
+                type filter hook prerouting priority -199; policy accept;
+                iifname != {{IngressLinks.Names}} accept
+                ct direction reply ct original {{ip}} daddr {{family.Hosts}} accept
+                ct direction reply meta pkttype set host accept
+                drop
+            }
+            # A packet whose link is missing must not take the default route.
+            # Docker's nftables backend accepts an unpublished port on its bridges only by a mark.
+            chain forward {
+                type filter hook forward priority -1; policy accept;
+                oifname {{IngressLinks.Names}} ct status dnat accept
+                {{ip}} daddr {{family.Containers}} drop
+            {{string.Concat(Hops(routes.SelectMany(route => route.Targets)).Select(Guard))}}
+            {{string.Concat(routes.SelectMany(Marks))}}
+            }
+            chain own_connections {
+                type filter hook output priority -105; policy accept;
+                {{ip}} daddr {{family.Containers}} oifname != {{IngressLinks.Names}} oifname != "lo" drop
+            {{string.Concat(routes.Except(open).Select(route => ClosedHere(route, family)))}}
+            }
+
+            """;
+    }
+
+    /// <summary>A container drops packets from an address of its own, so its calls to its own port are proxied.</summary>
+    private static string OwnCalls(IngressRoute route, TransitAddresses family)
+    {
+        string own = string.Join(", ", route.Containers.SelectMany(container => container.Addresses)
+            .Where(address => address.AddressFamily == family.Family)
+            .Distinct());
+        return own.Length == 0 ? "" : $"{PortOf(route)} {family.Keyword} saddr {{ {own} }} accept\n";
+    }
+
+    /// <summary>On a host of 0.3.0, any container can connect from that host's transit address.</summary>
+    private static string UnlistedHosts(IngressRoute route, TransitAddresses family)
+    {
+        string source = $"{family.Keyword} saddr";
+        string listed = string.Join(", ", route.EntryHosts.Select(family.Of));
+        return listed.Length == 0 ? "" : $"{PortOf(route)} {source} {family.Hosts} {source} != {{ {listed} }} drop\n";
+    }
+
+    /// <summary>A container in the host's network must not bypass a closed port by another host's address.</summary>
+    private static string ClosedHere(IngressRoute route, TransitAddresses family) =>
+        $"{family.Keyword} daddr {family.Hosts} {PortOf(route)} ct state new drop\n";
+
+    /// <summary>Gives UDP replies the source that conntrack expects: see <see cref="IngressEnd.UdpRules"/>.</summary>
+    private static string UdpSources(IngressRoute[] routes, TransitAddresses family)
+    {
+        string sources = string.Join(", ", routes.Where(route => route.Protocol == "udp")
+            .SelectMany(route => route.Containers)
+            .Select(container => $"\"{IngressLinks.NameOf(container.Id)}\" : {family.Of(container.OnLink)}")
+            .Distinct());
+        return sources.Length == 0 ? "" : $$"""
+            chain udp_sources {
+                type filter hook prerouting priority -350; policy accept;
+                meta l4proto udp {{family.Keyword}} saddr set iifname map { {{sources}} }
+            }
+            """;
+    }
+
+    private static string PortOf(IngressRoute route) => RangeRules.Match(route);
+
+    private static string PortOf(IngressRoute route, IngressTarget target) => PortOf(route with { Port = target.Port });
+
+    private static bool IsOnBridge(IngressTarget target) => target.IsHere
+        && !TransitAddresses.V4.Containers.Contains(target.Address)
+        && !TransitAddresses.V6.Containers.Contains(target.Address);
+
+    private static string Entry(ImmutableArray<IPAddress> addresses, params string[] families) => addresses.IsEmpty
+        ? "fib daddr type local jump ports"
+        : string.Concat(addresses.Where(address => families.Contains(WordOf(address)))
+            .Select(address => $"{WordOf(address)} daddr {address} jump ports\n"));
+
+    /// <summary>What nftables calls the address's family in a rule.</summary>
+    private static string WordOf(IPAddress address) => IsIpv4(address) ? "ip" : "ip6";
+
+    private static string Guard(IngressTarget hop) => $"        {WordOf(hop.Address)} daddr {hop.Address} oifname != {TransitRules.Links} drop\n";
+
+    /// <summary>A rule for each prefix length, because the elements of a set must not overlap.</summary>
+    private static string Proxied(IngressRoute route) => string.Concat(route.ProxiedClients.GroupBy(clients => clients.PrefixLength).Select(clients =>
+        string.Create(CultureInfo.InvariantCulture, $"        {PortOf(route)} ip6 saddr {{ {string.Join(", ", clients.Distinct())} }} accept\n")));
+
+    private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+
+    private static IEnumerable<IngressTarget> Hops(IEnumerable<IngressTarget> targets) => targets.Where(target => target.Transit is not null).DistinctBy(target => target.Address);
+
+    /// <summary>A host drops packets that come from an address of its own: its underlay address, or one that every host has, such as docker0's.</summary>
+    private static IEnumerable<string> Ambiguous(IngressTarget hop) =>
+    [
+        IsIpv4(hop.Transit!.To) ? $"        ip daddr {hop.Address} ip saddr {hop.Transit.To} masquerade\n" : "",
+        $"        ip daddr {hop.Address} {(IsIpv4(hop.Transit.From) ? $"ip saddr != {hop.Transit.From} " : "")}fib saddr type local masquerade\n",
+    ];
+
+    private static ImmutableArray<IngressTarget> Translated(IngressRoute route) =>
+        [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
+
+    private static IEnumerable<string> Targets(IngressRoute route) => route.Targets.Select((target, index) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"    chain {ChainOf(route, index)} {{\n        meta l4proto {route.Protocol} dnat to {Destination(route, target)}\n    }}\n"));
+
+    private static string Destination(IngressRoute route, IngressTarget target)
+    {
+        string address = IsIpv4(target.Address) ? $"{target.Address}" : $"[{target.Address}]";
+        if (route.Further == 0)
+        {
+            return $"{address}:{target.Port}";
+        }
+
+        int shift = target.Port - route.Port;
+        IEnumerable<string> pairs = route.Ports.Each().Select(port => $"{port} : {port + shift}");
+        return shift == 0 ? address : $"{address} : {route.Protocol} dport map {{ {string.Join(", ", pairs)} }}";
+    }
+
+    /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
+    private static string Port(IngressRoute route)
+    {
+        ImmutableArray<IngressTarget> targets = route.Targets;
+        List<string> shares = [];
+        int first = 0;
+        for (int index = 0; index < targets.Length; index++)
+        {
+            int last = first + targets[index].Members - 1;
+            string numbers = string.Create(CultureInfo.InvariantCulture, $"{first}{(last > first ? $"-{last}" : "")}");
+            shares.Add($"{numbers} : goto {ChainOf(route, index)}");
+            first = last + 1;
+        }
+
+        return shares.Count == 0 ? "" : string.Create(
+            CultureInfo.InvariantCulture,
+            $"        {PortOf(route)} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
+    }
+
+    private static IEnumerable<string> Marks(IngressRoute route) => route.Targets.Where(IsOnBridge).Select(target => string.Create(
+        CultureInfo.InvariantCulture,
+        $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {PortOf(route, target)} "
+        + $"meta mark set meta mark | {BridgeRules.Mark}\n"));
+
+    private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
+        string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {PortOf(route, target)} ct status dnat masquerade\n"));
+
+    private static string ChainOf(IngressRoute route, int index) => string.Create(CultureInfo.InvariantCulture, $"{route.Protocol}-{route.Port}-{index}");
+}

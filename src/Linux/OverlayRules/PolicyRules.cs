@@ -1,0 +1,133 @@
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Overlay;
+
+namespace MeshNet.Linux.OverlayRules;
+
+/// <summary>
+/// The nftables rules that enforce network policy between an overlay's bridge and its containers: what is not allowed is counted and dropped. Many kernels lack
+/// bridge conntrack, so TCP is filtered by its SYN, and a dynamic set tracks outgoing UDP and SCTP flows. Senders are matched by MAC, which covers IPv4 and
+/// IPv6.
+/// </summary>
+internal static class PolicyRules
+{
+    public const string Table = $"bridge {OverlayNames.PolicyTable}";
+
+    /// <summary>The set of the bridge ports of containers with a policy.</summary>
+    public const string Closed = "closed";
+
+    /// <summary>The dynamic set of outgoing flows.</summary>
+    public const string Asked = "asked";
+
+    private const string Peers = "peers";
+    private const string Callers = "callers";
+    private const string Listeners = "doors";
+
+    /// <param name="verdict">The verdict for a packet that is not allowed: "drop", or "accept" in a dry run.</param>
+    public static string Body(string verdict) => $$"""
+        set {{Closed}} {
+            type ifname
+        }
+        set {{Peers}} {
+            typeof oifname . ether saddr
+        }
+        {{string.Concat(PortBlocks.Sizes.Select(PortSets))}}
+        # Outgoing UDP and SCTP flows, so that their replies are accepted.
+        set {{Asked}} {
+            typeof iifname . ether daddr . meta l4proto . th dport . th sport
+            size 65535
+            flags dynamic,timeout
+            timeout 3m
+        }
+        set refused {
+            typeof oifname . ether saddr . meta l4proto . th dport
+            size 1024
+            flags dynamic,timeout
+            counter
+            timeout 1h
+        }
+        set pinged {
+            typeof oifname . ether saddr
+            size 1024
+            flags dynamic,timeout
+            counter
+            timeout 1h
+        }
+        chain refuse {
+            meta l4proto tcp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto udp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto sctp update @refused { oifname . ether saddr . meta l4proto . th dport }
+            icmp type echo-request update @pinged { oifname . ether saddr }
+            icmpv6 type echo-request update @pinged { oifname . ether saddr }
+            {{verdict}}
+        }
+        chain door {
+            ether type arp accept
+            meta l4proto tcp tcp flags & (syn | ack) != syn accept
+            icmp type != echo-request accept
+            icmpv6 type != echo-request accept
+            # Later fragments have no ports, and are useless without the first, which is checked.
+            ip frag-off & 0x1fff != 0 accept
+            frag frag-off != 0 accept
+            oifname . ether saddr @{{Peers}} accept
+            oifname . ether saddr . meta l4proto . th sport . th dport @{{Asked}} accept
+            {{string.Concat(PortBlocks.Sizes.Select(PortLookups))}}
+            goto refuse
+        }
+        chain forward {
+            type filter hook forward priority filter; policy accept;
+            iifname @{{Closed}} meta l4proto udp update @{{Asked}} { iifname . ether daddr . meta l4proto . th dport . th sport }
+            iifname @{{Closed}} meta l4proto sctp update @{{Asked}} { iifname . ether daddr . meta l4proto . th dport . th sport }
+            oifname @{{Closed}} goto door
+        }
+
+        """;
+
+    /// <summary>The elements, by set, that enforce the policies of these endpoints.</summary>
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(IEnumerable<OverlayLink> endpoints)
+    {
+        ILookup<string, string> elements = endpoints.Where(endpoint => endpoint.AllowEntries is not null)
+            .SelectMany(ElementsOf)
+            .ToLookup(one => one.Set, one => one.Element);
+        return PortBlocks.Sizes.SelectMany(size => new[] { SetOf(Callers, size), SetOf(Listeners, size) })
+            .Concat([Closed, Peers])
+            .ToDictionary(set => set, set => NftablesTable.Elements(elements[set]));
+    }
+
+    private static IEnumerable<(string Set, string Element)> ElementsOf(OverlayLink endpoint)
+    {
+        yield return (Closed, endpoint.Name);
+        foreach (AllowEntry entry in endpoint.AllowEntries ?? [])
+        {
+            if (entry.Protocol.Length == 0)
+            {
+                yield return (Peers, $"{endpoint.Name} . {entry.From}");
+                continue;
+            }
+
+            foreach ((int start, int size) in PortBlocks.Of(entry.Ports))
+            {
+                yield return entry.From == MacAddress.Zero
+                    ? (SetOf(Listeners, size), $"{endpoint.Name} . {entry.Protocol} . {start}")
+                    : (SetOf(Callers, size), $"{endpoint.Name} . {entry.From} . {entry.Protocol} . {start}");
+            }
+        }
+    }
+
+    private static string SetOf(string kind, int blockSize) => blockSize == 1 ? kind : $"{kind}_{blockSize}";
+
+    private static string PortSets(int size) => $$"""
+        set {{SetOf(Callers, size)}} {
+            typeof oifname . ether saddr . meta l4proto . th dport
+        }
+        set {{SetOf(Listeners, size)}} {
+            typeof oifname . meta l4proto . th dport
+        }
+
+        """;
+
+    private static string PortLookups(int size) => $"""
+        oifname . ether saddr . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Callers, size)} accept
+        oifname . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Listeners, size)} accept
+
+        """;
+}

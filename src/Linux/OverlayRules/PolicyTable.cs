@@ -1,0 +1,89 @@
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Linux.OverlayRules;
+
+/// <summary>The network policy of one overlay, as an nftables table in its namespace. It is created only once a container has a policy.</summary>
+internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
+{
+    private readonly NftablesTable _enforcing = new(PolicyRules.Table, [], PolicyRules.Body("drop"), hidden);
+    private readonly NftablesTable _counting = new(PolicyRules.Table, [], PolicyRules.Body("accept"), hidden);
+
+    /// <summary>
+    /// Elements found at startup, kept until the daemon has synced with other hosts: before that it may lack container names or its own containers' policies.
+    /// An element that has been in a plan leaves this set, so later plans can remove it.
+    /// </summary>
+    private Dictionary<string, ImmutableSortedSet<string>>? _inherited;
+
+    /// <summary>The last reconcile found no table and needed none, so a container that ends has no rules.</summary>
+    private bool _isAbsent;
+
+    /// <summary>Enforces the policies of the plan's endpoints, and opens the ports of those without one.</summary>
+    /// <returns>A description of the change; null if none was needed.</returns>
+    /// <exception cref="NftablesException">nftables rejected the change, and nothing was changed.</exception>
+    public string? Ensure(OverlayPlan plan)
+    {
+        NftablesTable table = plan.IsPolicyDryRun ? _counting : _enforcing;
+        TableContents? present = table.Read();
+        Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.Locals);
+        _inherited = plan.KeepsUnknown
+            ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
+            : null;
+        if (present is not null && !wanted.Keys.All(present.Sets.ContainsKey))
+        {
+            // The table of an earlier version is replaced, and replies to open UDP flows must still pass (I3).
+            wanted[PolicyRules.Asked] = present.ElementsOf(PolicyRules.Asked);
+        }
+
+        UnplannedPorts unknown = new(plan, links);
+        _isAbsent = present is null && wanted[PolicyRules.Closed].IsEmpty;
+        return _isAbsent ? null : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));
+    }
+
+    /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
+    public OverlayPlan AsEnforced(OverlayPlan plan) => plan with
+    {
+        Locals = [.. plan.Locals.Select(endpoint => IsInherited(PolicyRules.Closed, endpoint.Name) ? endpoint with { AllowEntries = [] } : endpoint)],
+    };
+
+    /// <summary>Called before the endpoint's link is created, so that its policy applies from the first packet.</summary>
+    /// <exception cref="NftablesException">nftables rejected the change.</exception>
+    public void Add(OverlayPlan plan, OverlayLink endpoint)
+    {
+        if (endpoint.AllowEntries is not null)
+        {
+            _isAbsent = false;
+            (plan.IsPolicyDryRun ? _counting : _enforcing).Ensure(PolicyRules.Elements([endpoint]), (_, _) => true);
+        }
+    }
+
+    /// <summary>Called after the link is gone.</summary>
+    public void Remove(string linkName)
+    {
+        if (!_isAbsent)
+        {
+            _enforcing.RemoveWhere((_, element) => UnplannedPorts.PortOf(element) == linkName);
+        }
+    }
+
+    /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
+    public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];
+
+    private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;
+}
+
+/// <summary>Packets that a container's network policy denied.</summary>
+/// <param name="LinkName">The container's port.</param>
+/// <param name="From">The MAC of the sending container.</param>
+/// <param name="Protocol">Empty for pings.</param>
+public sealed record Refusal(string LinkName, MacAddress From, string Protocol, ushort Port, long Packets)
+{
+    internal static Refusal Read((string Set, string Element, long Packets) counted) => counted.Element.Split(" . ") switch
+    {
+        [var port, var from, var protocol, var number] =>
+            new(port, MacAddress.Parse(from), protocol, ushort.Parse(number, CultureInfo.InvariantCulture), counted.Packets),
+        [var port, var from] => new(port, MacAddress.Parse(from), "", 0, counted.Packets),
+        _ => throw new FormatException($"'{counted.Element}' is not an element of {counted.Set}"),
+    };
+}

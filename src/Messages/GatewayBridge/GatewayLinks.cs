@@ -1,0 +1,18 @@
+namespace MeshNet.Messages;
+
+/// <summary>What our gateway bridge and its veths are called.</summary>
+public static class GatewayLinks
+{
+    /// <summary>The bridge's interface name: "meshnet_gwbridge" is one character over the kernel's limit (IFNAMSIZ).</summary>
+    public const string Bridge = "mn_gwbridge";
+
+    /// <summary>The bridge's alternative name, its packet filter table and its iptables chain.</summary>
+    public const string FullName = "meshnet_gwbridge";
+
+    private const string Prefix = "mng";
+    /// <summary>The host's end of a container's veth: "mng" and the first nine digits of the endpoint's id.</summary>
+    public static string NameOf(EndpointId endpoint) => OverlayLinks.NameOf(endpoint, Prefix);
+
+    /// <summary>True for a name that <see cref="NameOf"/> makes.</summary>
+    public static bool IsName(string name) => OverlayLinks.IsName(name, Prefix);
+}

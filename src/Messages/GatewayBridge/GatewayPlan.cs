@@ -1,0 +1,49 @@
+namespace MeshNet.Messages;
+
+/// <summary>The desired kernel state of MeshNet's gateway bridge.</summary>
+/// <param name="Subnet">Its first address is the bridge's own and the containers' default gateway.</param>
+public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<EndpointId, GatewayLease> Leases)
+{
+    /// <summary>Addresses have the same offsets as in <see cref="Subnet"/>; null if the bridge is IPv4-only.</summary>
+    public Ipv6Subnet? Ipv6 { get; init; }
+
+    public uint Gateway => Subnet.Start + 1;
+
+    public IPAddress? Ipv6Gateway => Ipv6?.Counterpart(Gateway, Subnet);
+
+    /// <exception cref="InvalidOperationException">The bridge carries only IPv4.</exception>
+    public IPAddress Ipv6Of(GatewayLease lease) => Ipv6!.Value.Counterpart(lease.Address, Subnet);
+}
+
+/// <summary>One container's egress through MeshNet's gateway bridge.</summary>
+/// <param name="Endpoint">The first that asked for it, which names its veth and its file for as long as it lasts.</param>
+/// <param name="Address">The address of its eth1, in the bridge's subnet.</param>
+/// <param name="ProcessId">The container's first process when it was connected.</param>
+/// <param name="Namespace">The inode of the container's network namespace, which detects reuse of the process id.</param>
+/// <param name="Ports">Host ports are resolved: none is 0.</param>
+public sealed record GatewayLease(
+    EndpointId Endpoint,
+    string ContainerId,
+    uint Address,
+    int ProcessId,
+    ulong Namespace,
+    ImmutableArray<PublishedPort> Ports)
+{
+    /// <summary>The container has another default route, so published ports use SNAT to the bridge's address to get the replies back.</summary>
+    public bool IsBeside { get; init; }
+
+    /// <inheritdoc cref="ConnectGatewayBridge.FirstInterface"/>
+    public int FirstInterface { get; init; } = 1;
+
+    /// <summary>The container's endpoints that need egress; it ends with the last.</summary>
+    public ImmutableSortedSet<EndpointId> Users { get; init; } = [Endpoint];
+
+    public bool Equals(GatewayLease? other) =>
+        other is not null
+        && (Endpoint, ContainerId, Address, ProcessId, Namespace, IsBeside)
+            == (other.Endpoint, other.ContainerId, other.Address, other.ProcessId, other.Namespace, other.IsBeside)
+        && Users.SetEquals(other.Users)
+        && Ports.AsSpan().SequenceEqual(other.Ports.AsSpan());
+
+    public override int GetHashCode() => HashCode.Combine(Endpoint, Address, ProcessId, Namespace, Ports.Length);
+}

@@ -1,0 +1,43 @@
+namespace MeshNet.Messages;
+
+public static class GatewayProblems
+{
+    public static readonly ProblemType<string> Misconfigured = new(
+        "docker-gwbridge-misconfigured",
+        Severity.Warning,
+        "docker_gwbridge: {flaws}: when no container uses it, remove it and meshnet recreates it",
+        Remedy.Fix("docker network rm docker_gwbridge"))
+    {
+        Help = "Docker's gateway bridge overlaps a network, differs from the settings, or lacks isolation or NAT.",
+    };
+
+    public static readonly ProblemType<(string container, string reason)> ConnectFailed = new(
+        "egress-not-connected", Severity.Notice, "container {container} has no egress and no published ports: {reason}", Remedy.Fix("docker restart {container}"))
+    {
+        Help = "With `egress.gateway = meshnet`, the container is connected after Docker has started it, so `docker run` cannot report this.",
+    };
+
+    public static readonly ProblemType<(string address, string reason)> ContainerUnknown = new(
+        "egress-container-unknown",
+        Severity.Notice,
+        "the container at {address} has no egress and no published ports, because Docker did not identify it ({reason}): restart that container",
+        Remedy.Inspect("meshnet endpoint ls"))
+    {
+        Help = "With `egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
+    };
+
+    public static readonly ProblemType<NoValues> ForwardingOff = new(
+        "ip-forwarding-off", Severity.Critical, "net.ipv4.ip_forward is 0, so no container can reach the outside", Remedy.Fix("sysctl -w net.ipv4.ip_forward=1"))
+    {
+        Help = "Docker enables forwarding unless `daemon.json` has `\"ip-forward\": false`.",
+    };
+
+    public static readonly ProblemType<string> Ipv6ForwardingOff = new(
+        "ipv6-forwarding-off",
+        Severity.Critical,
+        "{user}: IPv6 forwarding is off on this host; if it relies on router advertisements, set accept_ra=2 for that interface first",
+        Remedy.Fix("sysctl -w net.ipv6.conf.all.forwarding=1"))
+    {
+        Help = "IPv6 egress and routed IPv6 networks need forwarding. A forwarding host ignores router advertisements unless `accept_ra` is 2.",
+    };
+}

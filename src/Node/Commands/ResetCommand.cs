@@ -1,0 +1,89 @@
+using System.CommandLine;
+using Docker.DotNet;
+using MeshNet.Cli;
+using MeshNet.Contracts;
+using MeshNet.Docker.Engine;
+using MeshNet.Features.Reset;
+using MeshNet.Hosting.Configuration;
+using MeshNet.Hosting.Service;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Overlay;
+using MeshNet.Node.Wiring;
+
+namespace MeshNet.Node.Commands;
+
+/// <summary><c>meshnet reset</c>: removes everything that MeshNet made on this host, and nothing else.</summary>
+public static class ResetCommand
+{
+    public static Command Create()
+    {
+        Option<bool> force = new("--force") { Description = "Reset even a member of a mesh, and even while containers use its networks" };
+        Option<bool> leave = new("--leave") { Description = "As --force, but first disconnect the containers and leave the mesh if that is possible" };
+        Command command = new("reset", "Remove everything that MeshNet made on this host, including its state and identity, and nothing else") { force, leave };
+        SettingsOptions settings = SettingsOptions.AddTo(command);
+        command.SetAction(CliContext.Run((parsed, cancellation) => RunAsync(
+            settings.Load(parsed),
+            parsed.GetValue(force) || parsed.GetValue(leave),
+            parsed.GetValue(leave) ? settings.Arguments(parsed) : null,
+            parsed.InvocationConfiguration.Output,
+            cancellation)));
+        return command;
+    }
+
+    /// <param name="daemonArguments">The options of a daemon that leaves the mesh first; null not to leave.</param>
+    private static async Task RunAsync(MeshNetSettings settings, bool force, string[]? daemonArguments, TextWriter output, CancellationToken cancellation)
+    {
+        RootUser.Require("reset removes kernel objects", "reset");
+        using DockerClient docker = EngineClient.Open(settings.DockerSocket);
+        EngineAdapter engine = new(docker, TimeProvider.System);
+        EngineNetworks networks = new(engine);
+        if (!force && await ResetPermission.RefusalReasonAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
+        {
+            throw new CliException(objection);
+        }
+
+        if (daemonArguments is not null && await ResetPermission.MemberOfAsync(settings, cancellation).ConfigureAwait(false) is not null)
+        {
+            await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation).ConfigureAwait(false);
+        }
+
+        if (await DaemonProcess.EndAsync(settings.StateDirectory, cancellation).ConfigureAwait(false) is { } ended)
+        {
+            output.WriteLine(ended);
+        }
+
+        ImmutableArray<string> failures = Print(output, await ContainerTables.RemoveAsync(engine, cancellation).ConfigureAwait(false));
+        failures = failures.AddRange(Print(output, await RemoveNetworksAsync(settings, engine, networks, cancellation).ConfigureAwait(false)));
+        using OverlayHost overlays = OverlayHosts.Open(settings);
+        using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
+        ResetReport host = new HostReset(overlays, gateway, FeatureList.All)
+            .Run(settings.RunDirectory, settings.PluginSocket, settings.StateDirectory);
+        failures = failures.AddRange(Print(output, host));
+        if (!failures.IsEmpty)
+        {
+            throw new CliException($"some things could not be removed ({string.Join("; ", failures)}): fix that, then run 'meshnet reset' again");
+        }
+
+        output.WriteLine("done: only MeshNet's program and its settings are left on this host");
+    }
+
+    private static async Task<ResetReport> RemoveNetworksAsync(
+        MeshNetSettings settings, EngineAdapter engine, EngineNetworks networks, CancellationToken cancellation)
+    {
+        AbsentPlugin plugin = await AbsentPlugin.StartAsync(settings, engine, cancellation).ConfigureAwait(false);
+        await using (plugin.ConfigureAwait(false))
+        {
+            return await networks.RemoveAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static ImmutableArray<string> Print(TextWriter output, ResetReport report)
+    {
+        foreach (string line in report.Removed)
+        {
+            output.WriteLine(line);
+        }
+
+        return report.Failures;
+    }
+}

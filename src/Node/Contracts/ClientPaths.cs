@@ -1,8 +1,0 @@
-namespace MeshNet.Node.Contracts;
-
-/// <summary>Where the management API serves WireGuard clients.</summary>
-public static class ClientPaths
-{
-    public const string Local = "/meshnet/clients";
-    public const string MeshWide = "/meshnet/survey/clients";
-}

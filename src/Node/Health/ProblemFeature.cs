@@ -1,4 +1,0 @@
-namespace MeshNet.Node.Health;
-
-/// <param name="Title">Its heading in the reference.</param>
-public sealed record ProblemFeature(string Title, ImmutableArray<ProblemType> Types);

@@ -1,0 +1,40 @@
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Features;
+using MeshNet.Features.Bridges;
+using MeshNet.Features.Clients;
+using MeshNet.Features.Dns;
+using MeshNet.Features.Docker;
+using MeshNet.Features.Driver;
+using MeshNet.Features.Expose;
+using MeshNet.Features.GatewayBridge;
+using MeshNet.Features.HostSubnets;
+using MeshNet.Features.Ingress;
+using MeshNet.Features.Paths;
+using MeshNet.Features.Policy;
+using MeshNet.Features.Transit;
+
+namespace MeshNet.Node.Wiring;
+
+public static class FeatureList
+{
+    /// <summary>The features in the order in which their actors start: one may use those before it.</summary>
+    public static ImmutableArray<Feature> All { get; } =
+    [
+        DriverFeature.Overlays,
+        GatewayFeature.Egress,
+        DnsFeature.Names,
+        HostSubnetsFeature.Routes,
+        DockerFeature.Events,
+        TransitFeature.Links,
+        PolicyFeature.Reports,
+        IngressFeature.Ports,
+        BridgesFeature.Routes,
+        PathsFeature.Paths,
+        ExposeFeature.Networks,
+        ClientsFeature.Access,
+        DriverFeature.Spoofing,
+    ];
+
+    internal static DoctorParts Doctor =>
+        new([.. All.Select(feature => feature.Doctor).OfType<DoctorCheck>()], [.. ProblemRegistry.Types]);
+}

@@ -1,0 +1,84 @@
+using MeshNet.Actors;
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Driver;
+using MeshNet.Actors.Paths;
+using MeshNet.Daemon.Control;
+using MeshNet.Diagnostics.Doctor;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Features;
+using MeshNet.Hosting.Service;
+using MeshNet.Hosting.Underlay;
+using MeshNet.Messages;
+using MeshNet.Protocol.Bootstrap;
+using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
+
+namespace MeshNet.Node.Wiring;
+
+/// <summary>Every kind of problem, and which of them explain others. Those of a <see cref="Feature"/> are listed in its own folder.</summary>
+public static class ProblemRegistry
+{
+    public static ImmutableArray<ProblemFeature> Features { get; } =
+    [
+        new("Host and mesh",
+        [
+            MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
+            MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
+            EpochProblems.AssertedOff,
+        ]),
+        new("Bootstrap", [.. BootstrapProblems.Waiting, BootstrapProblems.NoSeedInMesh, BootstrapProblems.SecretExposed]),
+        new("Underlay",
+        [
+            UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
+            PathProblems.PathMtuUnknown, UnderlayProblems.SameHostName, UnderlayProblems.ExternalUnresolved,
+        ]),
+        new("Keys",
+        [
+            KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut, KeyProblems.Rotating,
+            KeyProblems.HostsAway, KeyProblems.PublicKeyChanged, KeyProblems.PublicKeyInvalid, KeyProblems.RemovedHasKey, KeyProblems.RemovedHasSecret,
+            KeyProblems.Unconfirmed, KeyProblems.RevokedTokenUsed,
+        ]),
+        new("Daemon",
+        [
+            DaemonProblems.TaskFailed, DaemonProblems.Stuck, DaemonProblems.ReloadFailed, DaemonProblems.ApplyFailed, DaemonProblems.RestartNeeded, DaemonProblems.ApiClosed,
+            DaemonProblems.DockerApiClosed, DaemonProblems.FewDescriptors, DaemonProblems.InUserNamespace,
+        ]),
+        new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
+        new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
+        new("Network options", [OptionProblems.Unchecked]),
+        new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
+        .. FeatureList.All.SelectMany(feature => feature.Problems),
+        new("Doctor", DoctorProblems.All),
+        new("Trace", TraceProblems.All),
+    ];
+
+    public static ImmutableArray<ProblemCause> Causes { get; } =
+    [
+        new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
+        new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
+        // Their remedy is to restart a container, which then gets no address and stays down.
+        new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
+        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),
+        new(MeshProblems.StoreUnwritable, RefusedByMesh),
+        new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost]),
+        // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.
+        .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
+        // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.
+        new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing, DockerProblems.NetworkMissing]),
+        new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
+        new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
+    ];
+
+    public static IEnumerable<ProblemType> Types => Features.SelectMany(feature => feature.Types);
+
+    /// <summary>What follows when the replicated state refuses every request.</summary>
+    private static ImmutableArray<ProblemType> RefusedByMesh =>
+        [DockerProblems.NetworkMissing, DockerProblems.NetworkRefused, DockerProblems.NetworkStray, DockerProblems.CheckFailed, EpochProblems.NoVoters];
+}
