@@ -21,15 +21,6 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     private readonly PlainTargets _targets = new();
     private PathState? _state;
 
-    /// <summary>The prober's choices, and the view for which it has made them; null before its first answer.</summary>
-    private (MeshView View, TunnelChoices Choices)? _chosen;
-
-    /// <summary>
-    /// Why the prober could not follow the view of <see cref="_chosen"/>; null if it did. Its choices then lack the
-    /// relays that the device has, and must not be written.
-    /// </summary>
-    private string? _readError;
-
     /// <summary>A reading is on its way. Only one is, so that a burst of views costs the transport little.</summary>
     private bool _isAsking;
     private MembershipView? _members;
@@ -56,11 +47,12 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         Receive<OverlayCount>(OnOverlays);
         Receive<DriverStatus>(Rescope);
         Receive<ProbeOutput>(OnOutput);
+        Receive<TickDue>(OnTickDue);
         Receive<ProberStopped>(_ => OnProberStopped());
         Receive<RotateTunnelKey>(_ => Sender.Tell(Rotate()));
     }
 
-    public static FeatureActor Feature(ITunnelKernel tunnel, IPathProbes probes) =>
+    public static FeatureActor Feature(ITunnelKernel tunnel, IProbeSockets probes) =>
         FeatureActor.Of("paths", (_, parts) => new PathsActor(new(tunnel, probes, parts.Mesh, parts.Transport, parts.Membership, parts.Of<DriverActor>())));
 
     protected override string Title => "the WireGuard tunnel";
@@ -68,10 +60,14 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     /// <summary>Until the replica is synced, encrypted networks may be unknown here.</summary>
     protected override bool IsReady => Planned is { } view && (!view.KeepsUnknown || Desire() is not null);
 
-    /// <summary>The latest view that the choices hold for. With a newer one, a restart could take a peer's relay away (I3).</summary>
-    private MeshView? Planned => _chosen?.View is { } chosen && View is { } view && HostPaths.AreSame(chosen, view) ? view : _chosen?.View;
+    /// <summary>The prober has yet to follow a change of the hosts or their paths.</summary>
+    private bool IsProberBehind =>
+        View is { } view && !(_state?.View is { } followed && HostPaths.AreSame(followed, view));
 
-    protected override TunnelPlan? Desire() => TunnelPlan.Of(Planned!, _chosen!.Value.Choices);
+    /// <summary>With a view that the prober has not followed, a restart could take a peer's relay away (I3).</summary>
+    private MeshView? Planned => IsProberBehind ? _state?.View : View;
+
+    protected override TunnelPlan? Desire() => new TunnelPlanner(Planned!, _state!.Choices).Plan(_kernel.Port);
 
     protected override IEnumerable<Problem> Problems() => _findings.Problems;
 
@@ -95,38 +91,41 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
             return new KernelResult().Failed(KernelObject.Setting, TunnelProblems.Unavailable.Raise("", _error));
         }
 
-        return _readError is null
-            ? _kernel.Reconcile(desired, rotatesKey: false)
-            : new KernelResult().Failed(KernelObject.Link, "peers", $"its device cannot be read: {_readError}");
+        return _kernel.Reconcile(desired);
     }
 
     protected override KernelResult Remove() => _kernel.Remove();
 
     protected override void OnDue(Pass pass)
     {
-        bool isAnswerDue = AskForChoices(pass);
-        if (!isAnswerDue || pass != Pass.Change)
+        OfferView();
+        if (!_isAsking || pass != Pass.Change)
         {
             Converge(pass);
         }
     }
 
-    /// <summary>A view that the prober could not follow, because the device was unreadable, is offered again at each resync.</summary>
-    /// <returns>Whether an answer is on its way.</returns>
-    private bool AskForChoices(Pass pass)
+    private void OfferView()
     {
-        if (!_isAsking && View is { } view && ((pass == Pass.Change ? _chosen?.View : _state?.View) is not { } known || !HostPaths.AreSame(known, view)))
+        if (!_isAsking && IsProberBehind)
         {
-            Ask(view, TickStep.None);
+            _isAsking = true;
+            _setup.Transport.Tell(_probes.Read(View!, needsTraffic: false));
         }
-
-        return _isAsking;
     }
 
-    private void Ask(MeshView view, TickStep step)
+    private void ScheduleTick(TickDue tick) => Timers.StartSingleTimer(nameof(TickDue), tick, PathProber.Interval);
+
+    private void OnTickDue(TickDue tick)
     {
-        _isAsking = true;
-        _setup.Transport.Tell(_probes.Read(view, step));
+        if (View is { } view)
+        {
+            _setup.Transport.Tell(_probes.Read(view, tick.NeedsTraffic) with { IsTick = true });
+        }
+        else
+        {
+            ScheduleTick(tick);
+        }
     }
 
     /// <summary>Other hosts learn whether this one has WireGuard even while no network needs it.</summary>
@@ -137,7 +136,15 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
             (_error, _announced, _announcedPaths) = (_kernel.FindError() ?? "", null, null);
         }
 
-        Reconcile(pass);
+        if (IsProberBehind && _probes.ReadError is { } error)
+        {
+            Record(new KernelResult().Failed(KernelObject.Link, "peers", $"its device cannot be read: {error}"));
+        }
+        else
+        {
+            Reconcile(pass);
+        }
+
         Announce();
         AnnouncePaths();
         RepeatRequirement();
@@ -147,37 +154,33 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     {
         ILookup<bool, PathEffect> isMapping = output.Effects.ToLookup(effect => effect is PathEffect.OpenMapping);
         _probes.Execute(isMapping[true], _members);
-        _state = output.State ?? _state;
-        if (output.Answers is { } answered)
+        _isAsking &= !output.IsAnswer;
+        if (output.State is not null)
         {
-            (_chosen, _isAsking) = ((answered, _state!.Choices), false);
-            bool isFollowed = _state.View is { } followed && HostPaths.AreSame(followed, answered);
-            bool hasRecovered = isFollowed && _readError is not null;
-            _readError = isFollowed ? null : _probes.ReadError;
-            Converge(hasRecovered ? Pass.Resync : Pass.Change);
+            _state = output.State;
+            Converge(Pass.Change);
         }
 
         _probes.Execute(isMapping[false], _members);
-        if (output.State is { } state)
+        if (output.State is not null)
         {
-            Follow(state);
+            Follow(output.State);
         }
 
-        if (output.Step == TickStep.Confirm)
+        if (output.AwaitsTick)
         {
-            _setup.Transport.Tell(new TickExecuted());
-        }
-        else if (output.Step != TickStep.None && (View ?? _state?.View) is { } view)
-        {
-            Ask(view, output.Step);
+            ScheduleTick(new(output.NeedsTraffic));
         }
 
-        AskForChoices(Pass.Change);
+        // After a failed read, the reconciler's retry offers the view again.
+        if (_probes.ReadError is null)
+        {
+            OfferView();
+        }
     }
 
     private void Follow(PathState state)
     {
-        AnnouncePaths();
         if ((state.PlainMtus, _underlay, _members) is ({ } mtus, { } underlay, { } members) && mtus != underlay.Known)
         {
             (_underlay = underlay with { Known = mtus }).Measured(mtus, members);
@@ -194,7 +197,8 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     {
         _probes.Dispose();
         (_state, _isAsking) = (null, false);
-        AskForChoices(Pass.Resync);
+        Timers.Cancel(nameof(TickDue));
+        OfferView();
     }
 
     private void OnUnderlay(ChangeUnderlay underlay)
@@ -238,11 +242,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
                 $"this host has no tunnel: {(_error is { Length: > 0 } ? _error : "it gets one with the mesh's first encrypted network or host behind NAT")}", RefusalCode.Missing);
         }
 
-        if (_readError is null)
-        {
-            Record(_kernel.Reconcile(plan, rotatesKey: true));
-        }
-
+        Record(_kernel.Reconcile(plan with { RotatesKey = true }));
         Announce();
         return _kernel.Key is { } key && !key.Equals(former) ? key : new Refused("the tunnel could not be given a new key: 'meshnet status' says why", RefusalCode.StepFailed);
     }
@@ -287,6 +287,8 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
     }
 
     private sealed record RescopeDue;
+
+    private sealed record TickDue(bool NeedsTraffic);
 }
 
 /// <summary>To the paths actor: generate a new key pair. Reply: the new <see cref="WireGuardKey"/>, or <see cref="Refused"/>.</summary>
@@ -302,4 +304,4 @@ public sealed record ChangeUnderlay(IPAddress Own, int VxlanPort, int? LinkMtu, 
 /// <summary>The actors and adapters that the paths actor works with.</summary>
 /// <param name="Mesh">Answers <see cref="GetMeshView"/>, <see cref="DescribeTunnel"/> and <see cref="DescribePaths"/>.</param>
 /// <param name="Transport">Runs the prober.</param>
-public sealed record PathsSetup(ITunnelKernel Kernel, IPathProbes Probes, IActorRef Mesh, IActorRef Transport, IActorRef Membership, IActorRef Driver);
+public sealed record PathsSetup(ITunnelKernel Kernel, IProbeSockets Probes, IActorRef Mesh, IActorRef Transport, IActorRef Membership, IActorRef Driver);

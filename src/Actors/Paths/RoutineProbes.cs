@@ -15,17 +15,18 @@ internal sealed class RoutineProbes(PathsSetup setup, ILoggingAdapter log, ITime
     /// <summary>Why the last read of the device's peers failed; null if it succeeded.</summary>
     public string? ReadError { get; private set; }
 
-    public TunnelReading Read(MeshView view, TickStep step)
+    public TunnelReading Read(MeshView view, bool needsTraffic)
     {
-        TunnelReading reading = new(view, Peers: null) { IsForTick = step != TickStep.None };
-        if (reading.IsForTick || new HostPaths(view).NeedsTunnel)
+        TunnelReading reading = new(view, Peers: null);
+        ReadError = null;
+        if (new HostPaths(view).NeedsTunnel)
         {
-            ReadError = _sender.Try(() => reading = reading with { Peers = setup.Probes.ReadPeers() });
+            ReadError = _sender.Try(() => reading = reading with { Peers = setup.Kernel.ReadPeers() });
         }
 
-        if (step == TickStep.ReadDeviceAndTraffic && reading.Peers is not null)
+        if (needsTraffic && reading.Peers is not null)
         {
-            _sender.Try(() => reading = reading with { Traffic = setup.Probes.ReadTraffic() });
+            _sender.Try(() => reading = reading with { Traffic = setup.Kernel.ReadTraffic() });
         }
 
         return reading;
@@ -39,17 +40,21 @@ internal sealed class RoutineProbes(PathsSetup setup, ILoggingAdapter log, ITime
             switch (effect)
             {
                 case PathEffect.OpenMapping open:
-                    _sender.Try(() => setup.Probes.OpenMapping(open.Endpoint, open.Hops));
+                    _sender.Try(() => setup.Kernel.OpenMapping(open.Endpoint, open.Hops));
                     break;
-                case PathProbe { Target.Path: not ProbePath.Gossip } probe:
-                    _watch ??= setup.Probes.Watch(Answered);
-                    string? error = _sender.Execute(probe);
+                case PathProbe { Target.Path: ProbePath.Tunnel or ProbePath.Relay or ProbePath.Inner } probe:
+                    _watch ??= setup.Kernel.Watch(Answered);
+                    string? error = _sender.Try(() => setup.Kernel.Ping(probe));
                     MtuError = probe is { Purpose: ProbePurpose.Mtu, Target.Path: ProbePath.Tunnel } ? error : MtuError;
                     break;
-                case PathProbe probe when members?.Members.GetValueOrDefault(probe.Target.Peer) is { } member:
-                    setup.Membership.Tell(new ProbePathMtu(member, probe.Bytes, () => Answered((uint)probe.Id)));
+                case PathProbe { Target.Path: ProbePath.Gossip } probe:
+                    if (members?.Members.GetValueOrDefault(probe.Target.Peer) is { } member)
+                    {
+                        setup.Membership.Tell(new ProbePathMtu(member, probe.Bytes, () => Answered((uint)probe.Id)));
+                    }
+
                     break;
-                case not PathProbe:
+                default:
                     _sender.Execute(effect);
                     break;
             }

@@ -107,7 +107,7 @@ internal sealed class ClientKernel(ClientGateway gateway, NameServers servers, I
             return new(stored);
         }
 
-        WireGuardSecret secret = WireGuardSecret.Make();
+        WireGuardSecret secret = PrivateKeys.Make();
         store.Commit([new(Bucket, "key"u8.ToArray(), secret.Bytes.ToArray())]);
         return secret;
     }

@@ -25,7 +25,7 @@ public static class ClientsFeature
 
     private static ClientKeys MakeKeys()
     {
-        WireGuardSecret secret = WireGuardSecret.Make();
+        WireGuardSecret secret = PrivateKeys.Make();
         return new(Convert.ToBase64String(secret.Bytes), $"{secret.ToPublic()}");
     }
 }

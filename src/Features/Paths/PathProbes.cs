@@ -10,24 +10,10 @@ namespace MeshNet.Features.Paths;
 
 /// <summary>Probes with sockets of this host, or of its WireGuard namespace.</summary>
 /// <param name="host">For this object alone; disposed by the caller. Only the probes of the direct path use its netlink socket, so the tests may run on another thread.</param>
-/// <param name="tunnel">The one that <see cref="TunnelKernel"/> reconciles.</param>
-public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort, ushort wireGuardPort) : IPathProbes
+public sealed class PathProbes(OverlayHost host, int vxlanPort) : IProbeSockets
 {
     /// <summary>Several, because even a healthy path can lose one.</summary>
     private const int Packets = 3;
-
-    public ImmutableArray<DevicePeer> ReadPeers() =>
-        [.. (tunnel.Read()?.Peers ?? []).Select(peer => new DevicePeer(peer.Key, peer.Endpoint, [.. peer.Allowed.Select(address => address.BaseAddress)]))];
-
-    public IReadOnlySet<IPAddress>? ReadTraffic() => tunnel.ReadTraffic();
-
-    public void OpenMapping(IPEndPoint endpoint, int hops) => tunnel.OpenMapping(wireGuardPort, endpoint, hops);
-
-    public IDisposable Watch(Action<uint> answered)
-    {
-        tunnel.Pings.Answered += answered;
-        return new Subscription(tunnel.Pings, answered);
-    }
 
     public IProbeListener Listen(ProbeTarget from, ulong probeId)
     {
@@ -38,12 +24,6 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
     public void Send(PathProbe probe)
     {
         (ProbeTarget to, ulong probeId) = (probe.Target, probe.Id);
-        if (to.Path is ProbePath.Tunnel or ProbePath.Relay or ProbePath.Inner)
-        {
-            tunnel.Pings.Send(to.Source!, to.To, (uint)probeId, probe.Bytes);
-            return;
-        }
-
         if (to.Direct is { } hop)
         {
             // struct sockaddr_ll: family, protocol, link.
@@ -104,11 +84,6 @@ public sealed class PathProbes(OverlayHost host, TunnelEnd tunnel, int vxlanPort
 
     private NetworkNamespace? OpenTunnel(ProbeTarget target) =>
         target.Path == ProbePath.WireGuard ? NetworkNamespace.Open(Path.Combine(host.NamespaceDirectory, TunnelEnd.Device)) : null;
-
-    private sealed class Subscription(TunnelPings pings, Action<uint> answered) : IDisposable
-    {
-        public void Dispose() => pings.Answered -= answered;
-    }
 
     private sealed class Listener(Socket socket, int port) : IProbeListener
     {

@@ -1,7 +1,8 @@
-using System.Security.Cryptography;
 using MeshNet.Actors.Paths;
+using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
 using MeshNet.Messages;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Features.Paths;
 
@@ -11,9 +12,6 @@ namespace MeshNet.Features.Paths;
 /// <param name="isTranslated">This host is behind NAT, where only outgoing packets keep a mapping open, so keepalives are needed.</param>
 public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslated) : ITunnelKernel
 {
-    private static readonly byte[] s_purpose = "meshnet tunnel 1"u8.ToArray();
-    private static readonly byte[] s_innerPurpose = "meshnet inner tunnel 1"u8.ToArray();
-
     public ushort Port { get; } = port;
 
     public WireGuardKey? Key { get; private set; }
@@ -31,21 +29,8 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         }
     }
 
-    public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => Try(result =>
-    {
-        TunnelPeers peers = new(plan.Vtep, Port, plan.Mtu, [.. plan.Peers.Select(peer => Peer(peer, Shared(peer.Secret ?? plan.Secret, s_purpose)))])
-        {
-            KeepsUnknown = plan.KeepsUnknown,
-            RotatesKey = rotatesKey,
-            Addresses = plan.Own,
-            Relays = plan.Relays,
-            Narrow = plan.Narrow,
-            Inner = plan.Inner,
-            InnerShared = plan.Peers.DistinctBy(peer => peer.Key)
-                .ToDictionary(peer => peer.Key, peer => Shared(peer.Secret ?? plan.Secret, s_innerPurpose)),
-        };
-        Key = tunnel.Ensure(peers, result);
-    });
+    public KernelResult Reconcile(TunnelPlan plan) =>
+        Try(result => Key = tunnel.Ensure(isTranslated ? WithKeepalives(plan) : plan, result));
 
     public KernelResult Remove() => Try(result =>
     {
@@ -53,25 +38,33 @@ public sealed class TunnelKernel(TunnelEnd tunnel, ushort port, bool isTranslate
         Key = null;
     });
 
-    private WireGuardPeer Peer(TunnelPeer peer, WireGuardSecret shared) => new(peer.Key)
-    {
-        Shared = shared,
-        Endpoint = peer.Endpoint,
-        Dial = peer.Dial,
-        Allowed = [.. peer.Allowed.Select(TunnelEnd.Whole)],
-        Keepalive = isTranslated || peer.Endpoint is null ? WireGuardPeer.NatKeepalive : TimeSpan.Zero,
-    };
+    public ImmutableArray<WireGuardPeer> ReadPeers() => tunnel.Read()?.Peers ?? [];
 
-    /// <summary>
-    /// Derives the preshared key, so that a host without the secret cannot connect even with a known public key.
-    /// </summary>
-    private static WireGuardSecret Shared(ClusterSecret secret, byte[] purpose) =>
-        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret.Bytes.ToArray(), WireGuardKey.Length, salt: [], info: purpose));
+    public IReadOnlySet<IPAddress>? ReadTraffic() => tunnel.ReadTraffic();
+
+    public void OpenMapping(IPEndPoint endpoint, int hops) => tunnel.OpenMapping(Port, endpoint, hops);
+
+    public IDisposable Watch(Action<uint> answered)
+    {
+        tunnel.Pings.Answered += answered;
+        return new Subscription(tunnel.Pings, answered);
+    }
+
+    public void Ping(PathProbe probe) =>
+        tunnel.Pings.Send(probe.Target.Source!, probe.Target.To, (uint)probe.Id, probe.Bytes);
+
+    private static TunnelPlan WithKeepalives(TunnelPlan plan) =>
+        plan with { Peers = [.. plan.Peers.Select(peer => peer with { Keepalive = WireGuardPeer.NatKeepalive })] };
 
     private static KernelResult Try(Action<KernelResult> operation)
     {
         KernelResult result = new();
         result.Try(KernelObject.Link, TunnelEnd.Device, () => operation(result));
         return result;
+    }
+
+    private sealed class Subscription(TunnelPings pings, Action<uint> answered) : IDisposable
+    {
+        public void Dispose() => pings.Answered -= answered;
     }
 }

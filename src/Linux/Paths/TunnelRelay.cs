@@ -1,6 +1,5 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Paths;
 
@@ -30,7 +29,7 @@ internal sealed class TunnelRelay(NetworkNamespace inside, string device)
         """;
 
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void Ensure(TunnelPeers plan, KernelResult result)
+    public void Ensure(TunnelPlan plan, KernelResult result)
     {
         NftablesTable table = new(Table, [], Body(device, plan.Addresses?.Source ?? IPAddress.Any), inside);
         if (plan is { Relays: true, Addresses: not null })

@@ -1,6 +1,5 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Paths;
 
@@ -38,7 +37,7 @@ internal sealed class TunnelTraffic(NetworkNamespace inside)
         """;
 
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void Ensure(TunnelPeers plan, KernelResult result) => result.Edited(plan.Addresses is not null ? _table.Ensure() : plan.KeepsUnknown ? null : _table.Delete());
+    public void Ensure(TunnelPlan plan, KernelResult result) => result.Edited(plan.Addresses is not null ? _table.Ensure() : plan.KeepsUnknown ? null : _table.Delete());
 
     /// <returns>Null if there is no such table.</returns>
     /// <exception cref="IOException">nftables cannot be queried.</exception>

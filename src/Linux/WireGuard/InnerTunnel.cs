@@ -60,7 +60,7 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         Routes(inside).FirstOrDefault(route => route.Table == RouteTable && route.Destination.Contains(destination))?.Mtu;
 
     /// <summary>Before the outer device hands a host's packets to a relay: leads them into the inner tunnel, or drops them until that exists.</summary>
-    public void Divert(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
+    public void Divert(OverlayNamespace inside, TunnelPlan plan, KernelResult result)
     {
         if (plan.Inner is not { } inner || !inner.Peers.Any(peer => peer.RelayedMtu is not null))
         {
@@ -77,7 +77,7 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
 
     /// <summary>After the outer device has the plan.</summary>
     /// <param name="own">The outer device's key, which this one has too.</param>
-    public void Ensure(OverlayNamespace inside, TunnelPeers plan, WireGuardSecret own, TimeProvider clock, KernelResult result)
+    public void Ensure(OverlayNamespace inside, TunnelPlan plan, WireGuardSecret own, TimeProvider clock, KernelResult result)
     {
         if (plan.Inner is not { } inner)
         {
@@ -95,7 +95,7 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
 
         // On a device without an address, even the loose reverse path filter drops all packets.
         new TunnelRoutes(inside.Netlink, device, plan, result).EnsureAddresses(plan.Addresses!.Source);
-        _peers.Ensure(inside.Namespace, new(own, ListenPort, [.. inner.Peers.Select(peer => Peer(peer, inner.Port, plan))]), plan.KeepsUnknown, clock, result);
+        _peers.Ensure(inside.Namespace, new(own, ListenPort, [.. inner.Peers.Select(peer => Peer(peer, inner.Port))]), plan.KeepsUnknown, clock, result);
         EnsureRoutes(inside, device, inner, plan.KeepsUnknown, result);
     }
 
@@ -105,12 +105,12 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
     private static string NameBeside(string outer) => outer + "i";
 
     /// <summary>The keepalives keep a session at hand, so that a move to a relay needs no handshake.</summary>
-    private static WireGuardPeer Peer(InnerPeer peer, ushort ownPort, TunnelPeers plan)
+    private static WireGuardPeer Peer(InnerPeer peer, ushort ownPort)
     {
         IPEndPoint endpoint = new(peer.Addresses.Destination, ownPort);
         return new(peer.Key)
         {
-            Shared = plan.InnerShared?.GetValueOrDefault(peer.Key),
+            Shared = peer.Shared,
             Endpoint = endpoint,
             Dial = peer.ConnectedAt is { } at ? new(endpoint, at) : null,
             Allowed = [TunnelEnd.Whole(peer.Addresses.Source), TunnelEnd.Whole(peer.Addresses.Destination)],
@@ -149,7 +149,7 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         }
     }
 
-    private void EnsureTable(OverlayNamespace inside, TunnelPeers plan, bool keepsFormer, KernelResult result)
+    private void EnsureTable(OverlayNamespace inside, TunnelPlan plan, bool keepsFormer, KernelResult result)
     {
         InnerTunnelPlan inner = plan.Inner!;
         Dictionary<string, ImmutableSortedSet<string>> sets = new(StringComparer.Ordinal)

@@ -27,7 +27,7 @@ internal sealed class PeerWriter(IWireGuard wireGuard, string device, bool follo
         }
 
         WireGuardDevice wanted = new(
-            plan.Private ?? actual.Private ?? WireGuardSecret.Make(),
+            plan.Private ?? actual.Private ?? PrivateKeys.Make(),
             plan.Port,
             [.. plan.Peers.Select(peer => dialled.Contains(peer.Key) ? peer with { Endpoint = peer.Dial!.Endpoint } : peer)]);
         HashSet<WireGuardKey> moved = [.. dialled, .. plan.Peers.Where(peer => !followsRoaming || HasMoved(peer)).Select(peer => peer.Key)];

@@ -51,7 +51,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     /// <summary>Creates the device and reconciles it with the plan.</summary>
     /// <returns>The device's public key.</returns>
     /// <exception cref="IOException">A step failed. Earlier steps are kept; retry.</exception>
-    public WireGuardKey Ensure(TunnelPeers plan, KernelResult result)
+    public WireGuardKey Ensure(TunnelPlan plan, KernelResult result)
     {
         ArgumentNullException.ThrowIfNull(plan);
         lock (_lock)
@@ -74,7 +74,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
                 Link device = inside.Netlink.Links.Get(deviceName);
                 ClockWatch clock = new(device.Alias, Clock.GetUtcNow(), Clock.GetElapsedTime(0));
                 _inner.Divert(inside, plan, result);
-                WireGuardDevice wanted = new(plan.RotatesKey || clock.WasSteppedBack ? WireGuardSecret.Make() : null, plan.Port, plan.Peers);
+                WireGuardDevice wanted = new(plan.RotatesKey || clock.WasSteppedBack ? PrivateKeys.Make() : null, plan.Port, plan.Peers);
                 WireGuardSecret own = _peers.Ensure(inside.Namespace, wanted, plan.KeepsUnknown, Clock, result);
                 if (clock.NewAlias is { } alias)
                 {
@@ -168,7 +168,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     }
 
     /// <summary>Sets the host's addresses, brings the device up and routes everything to it: WireGuard selects the peer by its allowed IPs.</summary>
-    private void Address(OverlayNamespace inside, TunnelPeers plan, KernelResult result)
+    private void Address(OverlayNamespace inside, TunnelPlan plan, KernelResult result)
     {
         RoutingNetlink netlink = inside.Netlink;
         Link device = netlink.Links.Get(deviceName);
@@ -197,35 +197,4 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         ArgumentNullException.ThrowIfNull(address);
         return new(address, address.AddressFamily == AddressFamily.InterNetworkV6 ? 128 : 32);
     }
-}
-
-/// <summary>The desired state of a host's WireGuard device.</summary>
-/// <param name="Own">The host's address inside the tunnel, to which other hosts' overlays send.</param>
-/// <param name="Port">The UDP port of its device.</param>
-/// <param name="Mtu">The tunnel's MTU, in bytes.</param>
-public sealed record TunnelPeers(IPAddress Own, ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
-{
-    /// <summary>Peers that are not in the plan stay: a daemon that has just started has not synced with other hosts yet.</summary>
-    public bool KeepsUnknown { get; init; }
-
-    /// <summary>Its further addresses; null while no pair of hosts is tunnelled.</summary>
-    public TunnelAddresses? Addresses { get; init; }
-
-    /// <summary>It forwards between its peers.</summary>
-    public bool Relays { get; init; }
-
-    /// <summary>The destinations whose path has a smaller MTU than the device.</summary>
-    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
-
-    /// <summary>Null while no packets of this host can take a relay.</summary>
-    public InnerTunnelPlan? Inner { get; init; }
-
-    /// <summary>
-    /// The inner tunnel's preshared keys, by peer. They differ from the outer one's, so that no handshake is valid for
-    /// both.
-    /// </summary>
-    public IReadOnlyDictionary<WireGuardKey, WireGuardSecret>? InnerShared { get; init; }
-
-    /// <summary>The device gets a new key pair.</summary>
-    public bool RotatesKey { get; init; }
 }

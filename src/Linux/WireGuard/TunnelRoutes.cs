@@ -6,7 +6,7 @@ namespace MeshNet.Linux.WireGuard;
 
 /// <summary>Reconciles the addresses and routes of a WireGuard device.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
-internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPeers plan, KernelResult result)
+internal sealed class TunnelRoutes(RoutingNetlink netlink, Link device, TunnelPlan plan, KernelResult result)
 {
     /// <summary>Both ranges of <see cref="TunnelAddresses"/>.</summary>
     private static readonly IPNetwork s_tunnelled = new(TunnelAddresses.Sources.BaseAddress, TunnelAddresses.Sources.PrefixLength - 1);

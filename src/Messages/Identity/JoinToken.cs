@@ -91,36 +91,3 @@ public sealed record JoinToken(ClusterId Cluster, ClusterSecret Secret)
 
     private static ReadOnlySpan<byte> Checksum(ReadOnlySpan<byte> payload) => SHA256.HashData(payload).AsSpan(0, ChecksumLength);
 }
-
-/// <summary>The mesh's 256-bit shared secret: its holder can read and send all gossip. Never logged.</summary>
-public sealed class ClusterSecret : IEquatable<ClusterSecret>
-{
-    public const int Length = 32;
-
-    private readonly byte[] _bytes;
-
-    /// <param name="bytes">From a cryptographic source.</param>
-    public ClusterSecret(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length != Length)
-        {
-            throw new ArgumentException($"a mesh secret has {Length} bytes, not {bytes.Length}", nameof(bytes));
-        }
-
-        _bytes = bytes.ToArray();
-    }
-
-    public ReadOnlySpan<byte> Bytes => _bytes;
-
-    /// <summary>Identifies a secret without revealing it.</summary>
-    public ulong Fingerprint =>
-        BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData([.. "meshnet key id 1"u8, .. _bytes]));
-
-    public bool Equals(ClusterSecret? other) => other is not null && Bytes.SequenceEqual(other.Bytes);
-
-    public override bool Equals(object? obj) => Equals(obj as ClusterSecret);
-
-    public override int GetHashCode() => BitConverter.ToInt32(_bytes);
-
-    public override string ToString() => "(secret)";
-}

@@ -18,10 +18,12 @@ public sealed class PathProber
     private readonly PingProbes _pings;
     private LinkView? _links;
     private PathState? _reported;
-    private MeshView? _answers;
-    private TickStep _step;
+
+    /// <summary>The prober ticks by itself only while its ticks need nothing of the paths actor.</summary>
     private TimeSpan? _nextTick;
     private bool _isWaiting;
+    private bool _hasTickEffects;
+    private bool _owesAnswer;
     private bool _isFullSecond;
     private bool _hasNews;
 
@@ -51,11 +53,7 @@ public sealed class PathProber
         _context.Now = now;
         Gossip.Advance();
         _ports.Advance();
-        if (now >= _nextTick && _tunnels.IsNeeded)
-        {
-            WaitFor(!_isFullSecond && _tunnels.Tunnels.Any() ? TickStep.ReadDeviceAndTraffic : TickStep.ReadDevice);
-        }
-        else if (now >= _nextTick)
+        if (now >= _nextTick)
         {
             Tick(reading: null);
         }
@@ -80,9 +78,6 @@ public sealed class PathProber
                 break;
             case TunnelReading reading:
                 Follow(reading);
-                break;
-            case TickExecuted:
-                _isWaiting = false;
                 break;
             case ProbeAnswered answer:
                 _context.Answered(answer.At, answer.Id);
@@ -146,11 +141,57 @@ public sealed class PathProber
     public ProbeOutput? TakeOutput()
     {
         FollowLinks();
-        _nextTick = !_isWaiting && (_tunnels.IsNeeded || _plain.IsNeeded || _mtus.IsNeeded) ? _nextTick ?? (_context.Now + Interval) : null;
-        PathState? state = _hasNews || (_reported is { } last && (last.PlainMtus != _mtus.Plain || !last.Blocked.SequenceEqual(_plain.Blocked))) ? _reported = Summarize() : null;
-        ProbeOutput? output = state is null && _step == TickStep.None && !_context.HasEffects ? null : new([.. _context.TakeEffects()], state, _answers, _step);
-        (_hasNews, _answers, _step) = (false, null, TickStep.None);
+        bool awaitsTick = ScheduleTick();
+        PathState? state = TakeState();
+        if (state is null && !awaitsTick && !_context.HasEffects)
+        {
+            return null;
+        }
+
+        ProbeOutput output = new([.. _context.TakeEffects()], state)
+        {
+            IsAnswer = _owesAnswer,
+            AwaitsTick = awaitsTick,
+            NeedsTraffic = !_isFullSecond && _tunnels.Tunnels.Any(),
+        };
+        _owesAnswer = false;
         return output;
+    }
+
+    /// <returns>True if the paths actor must be asked to begin the next tick.</returns>
+    private bool ScheduleTick()
+    {
+        if (_isWaiting)
+        {
+            return false;
+        }
+
+        _isWaiting = _tunnels.IsNeeded || _hasTickEffects;
+        if (!_isWaiting && (_plain.IsNeeded || _mtus.IsNeeded))
+        {
+            _nextTick ??= _context.Now + Interval;
+        }
+        else
+        {
+            _nextTick = null;
+        }
+
+        return _isWaiting;
+    }
+
+    /// <returns>Null if the paths actor has the current state.</returns>
+    private PathState? TakeState()
+    {
+        bool hasPlainNews = _reported is { } last
+            && (last.PlainMtus != _mtus.Plain || !last.Blocked.SequenceEqual(_plain.Blocked));
+        if (!_hasNews && !hasPlainNews && !_owesAnswer)
+        {
+            return null;
+        }
+
+        _hasNews = false;
+        _reported = Summarize();
+        return _reported;
     }
 
     private PathState Summarize() => new(
@@ -189,15 +230,20 @@ public sealed class PathProber
 
     private void Follow(TunnelReading reading)
     {
-        (_answers, _hasNews) = (reading.View, true);
         if (_tunnels.Follow(reading.View, reading.Peers))
         {
+            _hasNews = true;
             ForgetRemoved();
         }
 
-        if (reading.IsForTick)
+        if (reading.IsTick)
         {
+            _isWaiting = false;
             Tick(reading);
+        }
+        else
+        {
+            _owesAnswer = true;
         }
     }
 
@@ -220,13 +266,9 @@ public sealed class PathProber
         }
 
         _mtus.Tick(mayBegin: _isFullSecond);
-        if (reading is not null || _context.HasEffects)
-        {
-            WaitFor(TickStep.Confirm);
-        }
+        _hasTickEffects = _context.HasEffects;
+        _hasNews |= _tunnels.IsNeeded;
     }
-
-    private void WaitFor(TickStep step) => (_step, _isWaiting, _nextTick) = (step, true, null);
 
     private void ForgetRemoved()
     {

@@ -39,7 +39,7 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
 
     private PeerStatus PathTo(NodeId peer, TunnelCandidates candidates, LocalUnderlay? underlay)
     {
-        PeerTunnel? path = context.Peers.GetValueOrDefault(peer)?.Tunnel;
+        TunnelPath? path = context.Peers.GetValueOrDefault(peer)?.Tunnel;
         return candidates.Paths.To(peer) switch
         {
             VxlanRoute.Plain plain => new(underlay?.IsOnLink(plain.Vtep) == true ? PathKind.Lan : PathKind.Direct, IsTunnelled: false) { Address = plain.Vtep },
@@ -60,7 +60,7 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
     }
 
     /// <summary>Only a forwarded port explains a path to an endpoint that no open host sees, or from behind a symmetric NAT.</summary>
-    private static bool IsPunched(PeerTunnel path, TunnelCandidates candidates) =>
+    private static bool IsPunched(TunnelPath path, TunnelCandidates candidates) =>
         new[] { candidates.View.Self, path.Peer }.All(end => !candidates.Paths.IsOpen(end) && candidates.NatOf(end) != NatKind.Symmetric)
         && path.Endpoint is { } endpoint && (candidates.SeenAt(path.Peer).Contains(endpoint) || candidates.Paths.RecordOf(path.Peer).Addresses.Contains(endpoint.Address));
 

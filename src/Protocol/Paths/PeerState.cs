@@ -12,7 +12,7 @@ internal sealed class PeerState(NodeId id)
     public PeerLink? KnownLink { get; set; }
 
     /// <summary>Null unless the pair is tunnelled and both hosts have a key.</summary>
-    public PeerTunnel? Tunnel { get; set; }
+    public TunnelPath? Tunnel { get; set; }
 
     /// <summary>The plain paths that shared networks use.</summary>
     public SortedDictionary<ProbePath, PlainPath> Plain { get; } = [];

@@ -10,19 +10,16 @@ public abstract record ProbeInput;
 /// <param name="PlainMtus">What was known of the plain paths before this start.</param>
 public sealed record ProbeScope(ImmutableArray<ProbeTarget> Plain, bool HasOverlays, int? LinkMtu, MeasuredMtus PlainMtus) : ProbeInput;
 
-/// <summary>The tunnels that the replica asks for, and those that exist. One <see cref="ProbeOutput"/> answers it.</summary>
+/// <summary>The tunnels that the replica asks for, and those that exist.</summary>
 /// <param name="Peers">The WireGuard device's peers; null if it cannot be read, or is not needed.</param>
-public sealed record TunnelReading(MeshView View, ImmutableArray<DevicePeer>? Peers) : ProbeInput
+public sealed record TunnelReading(MeshView View, ImmutableArray<WireGuardPeer>? Peers) : ProbeInput
 {
-    /// <summary>It answers a <see cref="TickStep"/> that asks for it.</summary>
-    public bool IsForTick { get; init; }
+    /// <summary>The reading begins a tick. Any other reading only brings a new view, and is always answered.</summary>
+    public bool IsTick { get; init; }
 
     /// <summary>The tunnel addresses that containers' packets have recently come from or gone to; null if those are not known.</summary>
     public IReadOnlySet<IPAddress>? Traffic { get; init; }
 }
-
-/// <summary>Answers <see cref="TickStep.Confirm"/>. The interval counts from here, so that the answers have their time also after a slow reconcile.</summary>
-public sealed record TickExecuted : ProbeInput;
 
 /// <param name="Id">The lower 32 bits of the probe's id.</param>
 /// <param name="At">When the answer arrived, by the scheduler's monotonic clock.</param>
@@ -38,16 +35,19 @@ public sealed record PingsEnded(ulong Request, ImmutableArray<int> Answered, str
 
 /// <summary>To the paths actor: what to do, and what <see cref="PathProber"/> knows.</summary>
 /// <param name="State">Null if it has not changed. Its choices must be applied after each <see cref="PathEffect.OpenMapping"/>, and before the other effects.</param>
-/// <param name="Answers">The view of the <see cref="TunnelReading"/> that it answers; null for any other output.</param>
-public sealed record ProbeOutput(ImmutableArray<PathEffect> Effects, PathState? State, MeshView? Answers, TickStep Step);
-
-/// <summary>What the next tick waits for. So a kernel call that hangs holds up the ticks, and neither gossip nor the tests of doctor and trace.</summary>
-public enum TickStep
+public sealed record ProbeOutput(ImmutableArray<PathEffect> Effects, PathState? State)
 {
-    None,
-    ReadDevice,
-    ReadDeviceAndTraffic,
-    Confirm,
+    /// <summary>The output answers a <see cref="TunnelReading"/> that was no tick.</summary>
+    public bool IsAnswer { get; init; }
+
+    /// <summary>
+    /// The paths actor must begin the next tick, one interval after it has executed this output. So a slow kernel call
+    /// delays the next probes, and fails none.
+    /// </summary>
+    public bool AwaitsTick { get; init; }
+
+    /// <summary>The next tick needs <see cref="TunnelReading.Traffic"/>.</summary>
+    public bool NeedsTraffic { get; init; }
 }
 
 /// <summary>A summary of all peers' states.</summary>

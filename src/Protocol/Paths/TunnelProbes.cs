@@ -21,21 +21,16 @@ internal sealed class TunnelProbes(ProbeContext context)
     /// <summary>Some pair of hosts is tunnelled, if not with this one.</summary>
     public bool IsNeeded { get; private set; }
 
-    public TunnelChoices Choices => !IsNeeded ? TunnelChoices.None : new(
-        Tunnels.Where(tunnel => tunnel.Relay is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Relay!.Value),
-        Tunnels.Where(tunnel => tunnel.Dialled is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.Dialled!),
-        _isRelay)
-    {
-        Connected = Tunnels.Where(tunnel => tunnel.ConnectedAt is not null).ToImmutableSortedDictionary(tunnel => tunnel.Peer, tunnel => tunnel.ConnectedAt!.Value),
-    };
+    public TunnelChoices Choices =>
+        new(Tunnels.ToImmutableSortedDictionary(path => path.Peer, path => path.Choice), _isRelay);
 
-    public IEnumerable<PeerTunnel> Tunnels => context.Peers.Values.Select(peer => peer.Tunnel).OfType<PeerTunnel>();
+    public IEnumerable<TunnelPath> Tunnels => context.Peers.Values.Select(peer => peer.Tunnel).OfType<TunnelPath>();
 
     private IEnumerable<PeerState> Tunnelled => context.Peers.Values.Where(peer => peer.Tunnel is not null);
 
     /// <param name="device">Null if it cannot be read. A view with a new peer is then not followed, because that peer's relay would be lost.</param>
     /// <returns>False if nothing has changed.</returns>
-    public bool Follow(MeshView view, ImmutableArray<DevicePeer>? device)
+    public bool Follow(MeshView view, ImmutableArray<WireGuardPeer>? device)
     {
         if (Candidates is not null && HostPaths.AreSame(Candidates.View, view))
         {
@@ -46,10 +41,11 @@ internal sealed class TunnelProbes(ProbeContext context)
         bool isNeeded = view.Nodes.ContainsKey(view.Self) && candidates.Paths.NeedsTunnel;
         WireGuardKey? ownKey = candidates.KeyOf(view.Self);
         bool keepsOwnKey = Equals(ownKey, Candidates?.KeyOf(view.Self));
-        SortedDictionary<NodeId, PeerTunnel> tunnels = [];
+        SortedDictionary<NodeId, TunnelPath> tunnels = [];
         Lazy<ILookup<WireGuardKey?, NodeId>> hosts = new(() => view.Tunnels.Keys.ToLookup(candidates.KeyOf));
         Lazy<ILookup<IPAddress, WireGuardKey>>? holders = device is not { } entries ? null
-            : new(() => entries.SelectMany(entry => entry.Allowed, (entry, address) => (entry.Key, Address: address)).ToLookup(held => held.Address, held => held.Key));
+            : new(() => entries.SelectMany(entry => entry.Allowed, (entry, address) => (entry.Key, Address: address.BaseAddress))
+                .ToLookup(held => held.Address, held => held.Key));
         foreach (NodeId peer in isNeeded && ownKey is not null ? view.Nodes.Keys.Where(host => host != view.Self) : [])
         {
             if (candidates.KeyOf(peer) is not { } key || !(candidates.Paths.To(peer) is VxlanRoute.Tunnelled || candidates.Paths.Privacy.IsTested(view.Self, peer)))
@@ -101,13 +97,13 @@ internal sealed class TunnelProbes(ProbeContext context)
         }
     }
 
-    public void Tick(ImmutableArray<DevicePeer> device)
+    public void Tick(ImmutableArray<WireGuardPeer> device)
     {
         TunnelCandidates candidates = Candidates!;
         FollowRelaying();
-        Dictionary<WireGuardKey, DevicePeer> present = device.ToDictionary(peer => peer.Key);
-        PeerTunnel[] tunnels = [.. Tunnels.Where(tunnel => present.ContainsKey(tunnel.Key)).OrderBy(tunnel => tunnel.PingedAt)];
-        foreach (PeerTunnel tunnel in tunnels)
+        Dictionary<WireGuardKey, WireGuardPeer> present = device.ToDictionary(peer => peer.Key);
+        TunnelPath[] tunnels = [.. Tunnels.Where(tunnel => present.ContainsKey(tunnel.Key)).OrderBy(tunnel => tunnel.PingedAt)];
+        foreach (TunnelPath tunnel in tunnels)
         {
             if (tunnel.Observe(context.Now, present[tunnel.Key].Endpoint))
             {
@@ -115,7 +111,7 @@ internal sealed class TunnelProbes(ProbeContext context)
             }
         }
 
-        foreach (PeerTunnel tunnel in tunnels)
+        foreach (TunnelPath tunnel in tunnels)
         {
             tunnel.Choose(context.Now, candidates, () => RelaysTo(tunnel.Peer));
             tunnel.Dial(context.Now, candidates, context.Add);
@@ -124,7 +120,7 @@ internal sealed class TunnelProbes(ProbeContext context)
         // Behind NAT, traffic may have to move to any open host at any moment, so those must know this host's current mapping.
         bool needsRelays = !candidates.Paths.IsOpen(candidates.View.Self) && Tunnelled.Any(peer => peer.HasTraffic);
         SortedSet<NodeId> relays = [.. tunnels.Select(tunnel => tunnel.Relay).OfType<NodeId>()];
-        (PeerTunnel Tunnel, ProbePath[] Paths)[] due =
+        (TunnelPath Tunnel, ProbePath[] Paths)[] due =
         [
             .. from tunnel in tunnels
                let isBusy = context.Peers[tunnel.Peer].HasTraffic || (needsRelays && candidates.Paths.IsOpen(tunnel.Peer))
@@ -132,7 +128,7 @@ internal sealed class TunnelProbes(ProbeContext context)
                where paths.Length > 0
                select (tunnel, paths),
         ];
-        foreach ((PeerTunnel tunnel, ProbePath[] paths) in due.Where(one => relays.Contains(one.Tunnel.Peer) || one.Tunnel.IsInDoubt).Take(PingedMax).Union(due.Take(PingedMax)))
+        foreach ((TunnelPath tunnel, ProbePath[] paths) in due.Where(one => relays.Contains(one.Tunnel.Peer) || one.Tunnel.IsInDoubt).Take(PingedMax).Union(due.Take(PingedMax)))
         {
             (tunnel.PingedAt, tunnel.IsProbeDue) = (context.Now, false);
             Array.ForEach(paths, path => Ping(tunnel, path));
@@ -172,7 +168,7 @@ internal sealed class TunnelProbes(ProbeContext context)
         return new(peer, path, path == ProbePath.Tunnel ? far.Source : far.Destination) { Source = path == ProbePath.Inner ? own.Destination : own.Source };
     }
 
-    private void Ping(PeerTunnel tunnel, ProbePath path)
+    private void Ping(TunnelPath tunnel, ProbePath path)
     {
         (ProbeSeries[] all, TimeSpan sentAt) = (tunnel.SeriesOf(path), context.Now);
         Array.ForEach(all, series => series.Probed(sentAt));

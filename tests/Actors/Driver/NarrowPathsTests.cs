@@ -1,5 +1,4 @@
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.Paths;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Tests.Driver;
@@ -62,8 +61,8 @@ public sealed class NarrowPathsTests
         NetworkView demo = view.Networks[Mesh.Demo];
         view = view with { Networks = view.Networks.SetItem(Mesh.Demo, demo with { Record = demo.Record with { Traits = NetworkTraits.Encrypted } }) };
 
-        TunnelPlan wide = TunnelPlan.Of(view, TunnelChoices.None)!;
-        TunnelPlan narrow = TunnelPlan.Of(view with { Self = Mesh.Node(3) }, TunnelChoices.None)!;
+        TunnelPlan wide = new TunnelPlanner(view, TunnelChoices.None).Plan(7949)!;
+        TunnelPlan narrow = new TunnelPlanner(view with { Self = Mesh.Node(3) }, TunnelChoices.None).Plan(7949)!;
 
         Assert.Equal((1370, 1420, (IPAddress.Parse("192.0.2.3"), 1320)), (Mtu(view), wide.Mtu, Assert.Single(wide.Narrow)));
         Assert.Equal((1320, 0), (narrow.Mtu, narrow.Narrow.Length));

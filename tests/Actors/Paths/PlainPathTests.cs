@@ -157,7 +157,7 @@ public sealed class PlainPathTests : ActorTestKit
         }
     }
 
-    private sealed class Kernel(PlainPathTests test) : IPathProbes, ISpoofingFilter, ITunnelKernel
+    private sealed class Kernel(PlainPathTests test) : IProbeSockets, ISpoofingFilter, ITunnelKernel
     {
         public ushort Port => 7949;
 
@@ -165,11 +165,11 @@ public sealed class PlainPathTests : ActorTestKit
 
         public string? FindError() => null;
 
-        public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey) => throw NoTunnel();
+        public KernelResult Reconcile(TunnelPlan plan) => throw NoTunnel();
 
         public KernelResult Remove() => new();
 
-        public ImmutableArray<DevicePeer> ReadPeers() => throw NoTunnel();
+        public ImmutableArray<WireGuardPeer> ReadPeers() => throw NoTunnel();
 
         public IReadOnlySet<IPAddress>? ReadTraffic() => throw NoTunnel();
 
@@ -177,7 +177,9 @@ public sealed class PlainPathTests : ActorTestKit
 
         public Task<ImmutableArray<int>> PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => throw NoTunnel();
 
-        public IDisposable Watch(Action<uint> answered) => new MemoryStream();
+        public IDisposable Watch(Action<uint> answered) => throw NoTunnel();
+
+        public void Ping(PathProbe probe) => throw NoTunnel();
 
         public IProbeListener Listen(ProbeTarget from, ulong probeId) => test._listening[probeId] = new Listener(() => test._listening.Remove(probeId));
 

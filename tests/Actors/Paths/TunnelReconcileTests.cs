@@ -6,7 +6,7 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Actors.Tests.Paths;
 
 /// <summary>This host is node 1, and node 2 has told its key.</summary>
-public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathProbes
+public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IProbeSockets
 {
     private static readonly WireGuardKey s_own = Key(1);
     private static readonly WireGuardKey s_other = Key(2);
@@ -43,8 +43,15 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
 
         Publish(View(2, isEncrypted: true));
         TunnelPlan plan = Assert.Single(_plans);
-        Assert.Equal((IPAddress.Parse("192.0.2.1"), 1420), (plan.Vtep, plan.Mtu));
-        Assert.Equal(new TunnelPeer(s_other, IPEndPoint.Parse("192.0.2.2:7950"), [IPAddress.Parse("192.0.2.2")]), Assert.Single(plan.Peers));
+        Assert.Equal((IPAddress.Parse("192.0.2.1"), 1420), (plan.Own, plan.Mtu));
+        WireGuardPeer expected = new(s_other)
+        {
+            // Every release must derive this preshared key from a secret of zeros.
+            Shared = new(Convert.FromHexString("09089966A35DFFDCB2E43ACE92336355D2579FADFF19AFEA6AC1BC5769A531DC")),
+            Endpoint = IPEndPoint.Parse("192.0.2.2:7950"),
+            Allowed = [IPNetwork.Parse("192.0.2.2/32")],
+        };
+        Assert.Equal(expected, Assert.Single(plan.Peers));
         Assert.Equal(new TunnelRecord(s_own, 7949, ""), _mesh.ExpectMsg<DescribeTunnel>().Tunnel);
 
         int before = _removals;
@@ -135,11 +142,11 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
         return _error;
     }
 
-    KernelResult ITunnelKernel.Reconcile(TunnelPlan plan, bool rotatesKey)
+    KernelResult ITunnelKernel.Reconcile(TunnelPlan plan)
     {
         _plans.Add(plan);
-        _key = rotatesKey ? Key(3) : _key ?? s_own;
-        KernelResult result = new KernelResult().Edited(rotatesKey ? "gave mnwg0 a new key" : _edit);
+        _key = plan.RotatesKey ? Key(3) : _key ?? s_own;
+        KernelResult result = new KernelResult().Edited(plan.RotatesKey ? "gave mnwg0 a new key" : _edit);
         _edit = null;
         return _fault is null ? result : result.Failed(KernelObject.Link, "mnwg0", _fault);
     }
@@ -150,11 +157,13 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
         return new();
     }
 
-    ImmutableArray<DevicePeer> IPathProbes.ReadPeers() => throw NotTunnelled();
+    ImmutableArray<WireGuardPeer> ITunnelKernel.ReadPeers() => throw NotTunnelled();
 
-    IReadOnlySet<IPAddress>? IPathProbes.ReadTraffic() => throw NotTunnelled();
+    IReadOnlySet<IPAddress>? ITunnelKernel.ReadTraffic() => throw NotTunnelled();
 
-    void IPathProbes.OpenMapping(IPEndPoint endpoint, int hops) => throw NotTunnelled();
+    void ITunnelKernel.OpenMapping(IPEndPoint endpoint, int hops) => throw NotTunnelled();
+
+    void ITunnelKernel.Ping(PathProbe probe) => throw NotTunnelled();
 
     void IProbeSockets.Send(PathProbe probe) => throw NotTunnelled();
 
@@ -162,7 +171,7 @@ public sealed class TunnelReconcileTests : ActorTestKit, ITunnelKernel, IPathPro
 
     Task<ImmutableArray<int>> IProbeSockets.PingAsync(ImmutableArray<PathProbe> probes, TimeSpan timeout) => throw NotTunnelled();
 
-    IDisposable IPathProbes.Watch(Action<uint> answered) => throw NotTunnelled();
+    IDisposable ITunnelKernel.Watch(Action<uint> answered) => throw NotTunnelled();
 
     private static InvalidOperationException NotTunnelled() => new("a mesh of open hosts needs no probes");
 

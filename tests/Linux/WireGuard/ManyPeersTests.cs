@@ -20,13 +20,13 @@ public sealed class ManyPeersTests(ITestOutputHelper output)
         using OverlayHost host = new(NetworkNamespace.Open(place.Path), directory, Backends.Open(backend), $"mnwg{directory[^8..]}");
         try
         {
-            TunnelPeers all = new(IPAddress.Parse("10.99.0.1"), 7949, 1420, [.. Enumerable.Range(2, Others).Select(number => Peer(number, secret: 1))]);
+            TunnelPlan all = new(IPAddress.Parse("10.99.0.1"), 7949, 1420, [.. Enumerable.Range(2, Others).Select(number => Peer(number, secret: 1))]);
             _ = Ensure(host, "the device without peers", all with { Peers = [] });
             _ = Ensure(host, $"{Others} peers", all);
             Assert.Equal(Others, host.Tunnel.Read()!.Peers.Length);
             Assert.Empty(Ensure(host, "nothing to change", all));
 
-            TunnelPeers more = all with { Peers = all.Peers.Add(Peer(Others + 2, secret: 1)) };
+            TunnelPlan more = all with { Peers = all.Peers.Add(Peer(Others + 2, secret: 1)) };
             Assert.DoesNotContain(",", Assert.Single(Ensure(host, "one more", more)), StringComparison.Ordinal);
             Assert.Contains("no peer", Assert.Single(Ensure(host, "one less", all)), StringComparison.Ordinal);
             _ = Ensure(host, "another shared key for all", all with { Peers = [.. Enumerable.Range(2, Others).Select(number => Peer(number, secret: 2))] });
@@ -38,7 +38,7 @@ public sealed class ManyPeersTests(ITestOutputHelper output)
         }
     }
 
-    private List<string> Ensure(OverlayHost host, string what, TunnelPeers plan)
+    private List<string> Ensure(OverlayHost host, string what, TunnelPlan plan)
     {
         Stopwatch clock = Stopwatch.StartNew();
         List<string> edits = host.Tunnel.Ensure(plan).Edits;

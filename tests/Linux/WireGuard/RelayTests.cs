@@ -22,7 +22,7 @@ public sealed class RelayTests
             Assert.Contains($"src {lab.Vtep(A)} ", lab.InTunnel(A, "ip", "route", "get", $"{lab.Vtep(R)}"), StringComparison.Ordinal);
             Assert.All([A, R], host => Assert.Equal((0, 0), (lab.Connect(host, lab.Tunnel(host)).Count, lab.Networks[host].Apply(lab.Plan(host)).Count)));
 
-            TunnelPeers plain = lab.Tunnel(R) with { Relays = false, Addresses = null };
+            TunnelPlan plain = lab.Tunnel(R) with { Relays = false, Addresses = null };
             Assert.Empty(lab.Connect(R, plain with { KeepsUnknown = true }).Edits);
             lab.Connect(R, lab.Tunnel(R) with { Relays = false });
             Assert.False(lab.Reaches(A, B));
@@ -144,7 +144,7 @@ public sealed class RelayTests
         Assert.Contains(" 0% packet loss", Ping("10.0.0.2", 1370), StringComparison.Ordinal);
         Assert.Contains(" 0% packet loss", Ping("10.0.0.3", 1450), StringComparison.Ordinal);
 
-        TunnelPeers narrow = lab.Tunnel(A) with { Narrow = [(AddressesOf(B).Destination, 1340)] };
+        TunnelPlan narrow = lab.Tunnel(A) with { Narrow = [(AddressesOf(B).Destination, 1340)] };
         lab.Connect(A, narrow);
         Assert.Empty(lab.Connect(A, narrow).Edits);
         Assert.Contains("mtu = 1290", Ping("10.0.0.2", 1370), StringComparison.Ordinal);
@@ -231,7 +231,7 @@ public sealed class RelayTests
         Assert.Empty(lab.Connect(A, lab.Tunnel(A)).Edits);
     }
 
-    private static TunnelPeers Dialling(ThreeHosts lab, int port) =>
+    private static TunnelPlan Dialling(ThreeHosts lab, int port) =>
         lab.Tunnel(A) with { Peers = [lab.Tunnel(A).Peers[0], lab.Tunnel(A).Peers[1] with { Dial = new(new(lab.Vtep(B), port), TimeSpan.Zero) }] };
 
     private static WireGuardPeer PeerOf(ThreeHosts lab, int host, int peer) => lab.Overlays[host].Tunnel.Read()!.Peers.Single(known => known.Key.Equals(lab.Keys[peer]));

@@ -65,7 +65,7 @@ internal sealed class ThreeHosts : IDisposable
 
     public string Device(int host) => $"mnwg{_directory[^8..]}{host}";
 
-    public TunnelPeers Tunnel(int host, bool isRelayed = true)
+    public TunnelPlan Tunnel(int host, bool isRelayed = true)
     {
         int far = 1 - host;
         ImmutableArray<WireGuardPeer> peers = host == R
@@ -87,7 +87,7 @@ internal sealed class ThreeHosts : IDisposable
         static ImmutableArray<IPNetwork> Whole(params IPAddress[] addresses) => [.. addresses.Select(TunnelEnd.Whole)];
     }
 
-    public KernelResult Connect(int host, TunnelPeers plan)
+    public KernelResult Connect(int host, TunnelPlan plan)
     {
         KernelResult result = new();
         Overlays[host].Tunnel.Ensure(plan, result);

@@ -142,7 +142,7 @@ public sealed class TunnelTests
         WireGuardKey[] keys = Join(lab);
         lab.Attach();
 
-        TunnelPeers plan = Plan(lab, 1) with { Peers = [Peer(lab, 0, keys[0])] };
+        TunnelPlan plan = Plan(lab, 1) with { Peers = [Peer(lab, 0, keys[0])] };
         Assert.Empty(lab.Overlays[1].Tunnel.Ensure(plan).Edits);
         WireGuardPeer peer = Assert.Single(lab.Overlays[1].Tunnel.Read()!.Peers);
         Assert.Equal((outside, TimeSpan.FromSeconds(25)), (peer.Endpoint, peer.Keepalive));
@@ -155,7 +155,7 @@ public sealed class TunnelTests
     {
         using TwoHosts lab = new(wireGuard: Backends.Open(backend));
         WireGuardKey holder = Join(lab)[1];
-        TunnelPeers plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, WireGuardSecret.Make().ToPublic()), Peer(lab, 1, holder)] };
+        TunnelPlan plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, PrivateKeys.Make().ToPublic()), Peer(lab, 1, holder)] };
         Assert.Empty(lab.Overlays[0].Tunnel.Ensure(plan).Edits);
         Assert.Equal(holder, Assert.Single(lab.Overlays[0].Tunnel.Read()!.Peers).Key);
     }
@@ -183,7 +183,7 @@ public sealed class TunnelTests
         using TwoHosts lab = new(wireGuard: Backends.Open(backend));
         WireGuardKey key = Join(lab)[0];
         using OverlayHost restarted = lab.OpenHost(0);
-        TunnelPeers plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, lab.Overlays[1].Tunnel.Read()!.Private!.ToPublic())] };
+        TunnelPlan plan = Plan(lab, 0) with { Peers = [Peer(lab, 1, lab.Overlays[1].Tunnel.Read()!.Private!.ToPublic())] };
         (WireGuardKey Key, List<string> Edits) found = restarted.Tunnel.Ensure(plan);
         Assert.Equal(key, found.Key);
         Assert.Empty(found.Edits);
@@ -216,7 +216,7 @@ public sealed class TunnelTests
         }
 
         AllArrive(first);
-        TunnelPeers told = Plan(lab, 1) with { Peers = [Peer(lab, 0, next)] };
+        TunnelPlan told = Plan(lab, 1) with { Peers = [Peer(lab, 0, next)] };
         WireGuardChange change = lab.Overlays[1].Tunnel.Read()!.To(new(null, Port, told.Peers), keepsUnknown: false, DateTimeOffset.UtcNow);
         Assert.NotEqual(TimeSpan.Zero, Assert.Single(change.Set).Keepalive);
         lab.Overlays[1].Tunnel.Ensure(told);
@@ -244,7 +244,7 @@ public sealed class TunnelTests
         return keys;
     }
 
-    private static TunnelPeers Plan(TwoHosts lab, int side) => new(lab.Vtep(side), Port, 1420, []);
+    private static TunnelPlan Plan(TwoHosts lab, int side) => new(lab.Vtep(side), Port, 1420, []);
 
     private static WireGuardPeer Peer(TwoHosts lab, int side, WireGuardKey key) => new(key)
     {
@@ -277,7 +277,7 @@ internal sealed class ShiftedClock(TimeSpan ahead) : TimeProvider
 
 internal static class TunnelEnds
 {
-    public static (WireGuardKey Key, List<string> Edits) Ensure(this TunnelEnd tunnel, TunnelPeers plan)
+    public static (WireGuardKey Key, List<string> Edits) Ensure(this TunnelEnd tunnel, TunnelPlan plan)
     {
         KernelResult result = new();
         return (tunnel.Ensure(plan, result), result.Edits);

@@ -5,7 +5,7 @@ using MeshNet.Protocol.Paths;
 namespace MeshNet.Simulation.Adapters;
 
 /// <summary>A host's WireGuard device, and the kernel's probes and forwarding behind it. It outlives the daemon, and dies with the host.</summary>
-internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, HostNetwork network, SplitMix64 random) : ITunnelKernel, IPathProbes
+internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, HostNetwork network, SplitMix64 random) : ITunnelKernel, IProbeSockets
 {
     private const int HopsMax = 4;
     private const int VxlanPort = 7948;
@@ -34,14 +34,15 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 
     public TimeSpan Now => loop.Now;
 
-    public ClusterSecret? SecretFor(WireGuardKey peer) =>
-        _plan?.Peers.FirstOrDefault(planned => planned.Key.Equals(peer))?.Secret ?? _plan?.Secret;
+    public WireGuardSecret? SecretFor(WireGuardKey peer) => Find(peer)?.Shared;
+
+    public bool Relays => _plan?.Relays == true;
 
     public string? FindError() => null;
 
-    public KernelResult Reconcile(TunnelPlan plan, bool rotatesKey)
+    public KernelResult Reconcile(TunnelPlan plan)
     {
-        if (Key is null || rotatesKey)
+        if (Key is null || plan.RotatesKey)
         {
             Key = new([.. Enumerable.Range(0, WireGuardKey.Length).Select(_ => (byte)random.NextUInt64())]);
             _peers.ForEach(peer => peer.Reset());
@@ -57,9 +58,9 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
             _peers.RemoveAll(peer => !plan.Peers.Any(wanted => wanted.Key.Equals(peer.Key)));
         }
 
-        foreach (TunnelPeer wanted in plan.Peers)
+        foreach (WireGuardPeer wanted in plan.Peers)
         {
-            Configure(wanted, former.GetValueOrDefault(wanted.Allowed[0]));
+            Configure(wanted, former.GetValueOrDefault(wanted.Allowed[0].BaseAddress));
         }
 
         return new() { Programmed = isSame ? 0 : 1 };
@@ -73,9 +74,9 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         return new();
     }
 
-    public ImmutableArray<DevicePeer> ReadPeers() => Now < UnreadableUntil
+    public ImmutableArray<WireGuardPeer> ReadPeers() => Now < UnreadableUntil
         ? throw new IOException("the device does not answer")
-        : [.. _peers.Select(peer => new DevicePeer(peer.Key, peer.Endpoint, [.. _allowed.Where(entry => entry.Value == peer).Select(entry => entry.Key)]))];
+        : [.. _peers.Select(Describe)];
 
     public IReadOnlySet<IPAddress>? ReadTraffic() => _traffic.Where(seen => Now - seen.Value < TrafficLife).Select(seen => seen.Key).ToHashSet();
 
@@ -85,7 +86,7 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         network.Site?.Leave(Now, new(network.Address.Address, Port), endpoint, isStream: false);
     }
 
-    public void Send(PathProbe probe)
+    public void Ping(PathProbe probe)
     {
         ProbeTarget to = probe.Target;
         if (to.Path is ProbePath.Tunnel or ProbePath.Relay)
@@ -96,10 +97,13 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 
         if (to.Path == ProbePath.Inner)
         {
-            Route(new(_plan!.Own!.Source, to.To) { Echo = (uint)probe.Id, Bytes = TunnelPacket.BytesMin + InnerTunnelPlan.Overhead, InnerSource = to.Source });
-            return;
+            Route(new(_plan!.Addresses!.Source, to.To) { Echo = (uint)probe.Id, Bytes = TunnelPacket.BytesMin + InnerTunnelPlan.Overhead, InnerSource = to.Source });
         }
+    }
 
+    public void Send(PathProbe probe)
+    {
+        ProbeTarget to = probe.Target;
         for (int sent = 0; sent < 3; sent++)
         {
             underlay.Carry(network, VxlanPort, new(to.To, VxlanPort), bytes: 16, (receiver, _) => receiver.Tunnel._listeners.GetValueOrDefault(probe.Id)?.HasArrived = true);
@@ -145,7 +149,7 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
 
     public void Receive(TunnelSession from, TunnelPacket packet)
     {
-        if (_allowed.GetValueOrDefault(packet.Source) != from || _plan?.Own is not { } own)
+        if (_allowed.GetValueOrDefault(packet.Source) != from || _plan?.Addresses is not { } own)
         {
             return;
         }
@@ -188,10 +192,18 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
         }
     }
 
+    private WireGuardPeer Describe(TunnelSession peer) => new(peer.Key)
+    {
+        Endpoint = peer.Endpoint,
+        Allowed = [.. from entry in _allowed where entry.Value == peer select Whole(entry.Key)],
+    };
+
+    private static IPNetwork Whole(IPAddress address) => new(address, 8 * address.GetAddressBytes().Length);
+
     private TunnelSession? Find(WireGuardKey key) => _peers.Find(peer => peer.Key.Equals(key));
 
     /// <param name="predecessor">The peer that had its first address: the same host, perhaps under a former key.</param>
-    private void Configure(TunnelPeer wanted, TunnelSession? predecessor)
+    private void Configure(WireGuardPeer wanted, TunnelSession? predecessor)
     {
         TunnelSession? peer = Find(wanted.Key);
         if (peer is null)
@@ -203,10 +215,11 @@ internal sealed class TunnelDevice(DeterministicLoop loop, Underlay underlay, Ho
             }
         }
 
+        peer.Shared = wanted.Shared;
         peer.Plan(wanted.Endpoint, wanted.Dial);
-        foreach (IPAddress address in wanted.Allowed)
+        foreach (IPNetwork address in wanted.Allowed)
         {
-            _allowed[address] = peer;
+            _allowed[address.BaseAddress] = peer;
         }
     }
 

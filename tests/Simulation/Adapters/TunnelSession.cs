@@ -30,6 +30,8 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
 
     public IPEndPoint? Endpoint { get; private set; }
 
+    public WireGuardSecret? Shared { get; set; }
+
     public bool HasShakenHands => _establishedAt is not null;
 
     private bool HasSession => device.Now - _establishedAt < RejectAfter;
@@ -106,17 +108,17 @@ internal sealed class TunnelSession(TunnelDevice device, WireGuardKey key)
     {
         if (Endpoint is not null && !(device.Now - _handshakeAt < RekeyTimeout))
         {
-            (ulong session, ClusterSecret? secret) = (device.NewSession(), device.SecretFor(key));
+            (ulong session, WireGuardSecret? secret) = (device.NewSession(), Shared);
             (_keys.Offered, _handshakeAt, _trafficAt, _isRetrying) = (session, device.Now, device.Now, true);
             device.Transmit(this, InitiationBytes, (far, source) => far.OnInitiation(source, session, secret));
         }
     }
 
     /// <summary>With another preshared key, it is the initiator that cannot read the response.</summary>
-    private void OnInitiation(IPEndPoint source, ulong session, ClusterSecret? secret)
+    private void OnInitiation(IPEndPoint source, ulong session, WireGuardSecret? secret)
     {
         (Endpoint, _keys.Next, _keys.Offered, _handshakeAt, _unansweredSince) = (source, session, 0, device.Now, null);
-        if (Equals(secret, device.SecretFor(key)))
+        if (Equals(secret, Shared))
         {
             device.Transmit(this, ResponseBytes, (far, from) => far.OnResponse(from, session));
         }

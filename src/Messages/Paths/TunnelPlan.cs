@@ -1,5 +1,39 @@
 namespace MeshNet.Messages;
 
+/// <summary>The desired state of a host's WireGuard device.</summary>
+/// <param name="Own">The host's address inside the tunnel, to which other hosts' overlays send.</param>
+/// <param name="Port">The UDP port of its device.</param>
+/// <param name="Mtu">The tunnel's MTU, in bytes.</param>
+public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
+{
+    /// <summary>Peers that are not in the plan stay: until the replica is synced, they may be members.</summary>
+    public bool KeepsUnknown { get; init; }
+
+    /// <summary>Its further addresses; null while no pair of hosts is tunnelled.</summary>
+    public TunnelAddresses? Addresses { get; init; }
+
+    /// <summary>It forwards between its peers.</summary>
+    public bool Relays { get; init; }
+
+    /// <summary>The destinations whose path has a smaller MTU than the device.</summary>
+    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+
+    /// <summary>Null while no packets of this host can take a relay.</summary>
+    public InnerTunnelPlan? Inner { get; init; }
+
+    /// <summary>The device gets a new key pair.</summary>
+    public bool RotatesKey { get; init; }
+
+    public bool Equals(TunnelPlan? other) =>
+        other is not null
+        && (Own, Port, Mtu, Addresses, Inner).Equals((other.Own, other.Port, other.Mtu, other.Addresses, other.Inner))
+        && (KeepsUnknown, Relays, RotatesKey) == (other.KeepsUnknown, other.Relays, other.RotatesKey)
+        && Peers.SequenceEqual(other.Peers)
+        && Narrow.SequenceEqual(other.Narrow);
+
+    public override int GetHashCode() => HashCode.Combine(Own, Mtu, Peers.Length);
+}
+
 /// <summary>
 /// The desired state of the inner tunnel: a second WireGuard device whose packets travel inside the first, so that a relay forwards only ciphertext (ADR 99).
 /// </summary>
@@ -30,6 +64,9 @@ public sealed record InnerTunnelPlan(ushort Port, int Mtu, ImmutableArray<InnerP
 /// <param name="Port">Its number among the <see cref="InnerTunnelPlan.Ports"/>.</param>
 public sealed record InnerPeer(WireGuardKey Key, TunnelAddresses Addresses, ushort Port)
 {
+    /// <inheritdoc cref="WireGuardPeer.Shared"/>
+    public WireGuardSecret? Shared { get; init; }
+
     /// <summary>Set while containers' packets for it take a relay, and therefore the inner tunnel.</summary>
     public int? RelayedMtu { get; init; }
 

@@ -1,8 +1,8 @@
 namespace MeshNet.Protocol.Paths;
 
-/// <summary>The tunnel to one peer: dials its endpoints in turn while the direct path is down, and takes a relay meanwhile.</summary>
+/// <summary>The path to one tunnelled peer: dials its endpoints in turn while the direct path is down, and takes a relay meanwhile.</summary>
 /// <param name="relay">The one that the device has now, so that a restart moves no traffic (I3).</param>
-internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, TimeSpan created)
+internal sealed class TunnelPath(NodeId peer, WireGuardKey key, NodeId? relay, TimeSpan created)
 {
     /// <summary>Answers on the direct path before it replaces a relay that works.</summary>
     private const int AnswersMin = 3;
@@ -75,6 +75,8 @@ internal sealed class PeerTunnel(NodeId peer, WireGuardKey key, NodeId? relay, T
 
     /// <summary>When the path in use last came up; null if none has.</summary>
     public TimeSpan? ConnectedAt { get; private set; }
+
+    public PathChoice Choice => new(Relay, Dialled, ConnectedAt);
 
     public TimeSpan PingedAt { get; set; }
 
