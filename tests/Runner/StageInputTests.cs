@@ -21,7 +21,8 @@ public sealed class StageInputTests : IDisposable
         Assert.Equal("quick manual", await RunAfterChanging("docs/guides/nat.md"));
         Assert.Equal("quick lab docker-26 docker-28", await RunAfterChanging("tests/Lab/PolicyTests.cs"));
         Assert.Equal("quick long guest", await RunAfterChanging("tests/Linux/Links/LinkTests.cs"));
-        Assert.Equal("quick long simulator simulator-nat", await RunAfterChanging("tests/Simulation/Program.cs"));
+        Assert.Equal(
+            "quick long simulator simulator-nat coincidences", await RunAfterChanging("tests/Simulation/Program.cs"));
         Assert.Equal("quick manual long compose-lab", await RunAfterChanging("tests/Deploy/Machine.cs"));
         Assert.Equal(
             "quick manual long lab compose-lab chaos docker-26 docker-28",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using MeshNet.Simulation.Coincidences;
 using MeshNet.Simulation.Runs;
 using MeshNet.Simulation.Sabotages;
 
@@ -36,6 +37,18 @@ internal static class SimulateCommand
     private static readonly Option<string> Sabotage =
         new("--sabotage") { Description = "Break a rule on purpose, which must be caught: a name, or 'all'; 'list' names them", DefaultValueFactory = _ => "" };
 
+    private static readonly Option<string[]> Coincidences = new("--coincidences")
+    {
+        Description = "Run the coincidences whose names contain one of these texts, or 'all'",
+        Arity = ArgumentArity.OneOrMore,
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<ushort?> Sample = new("--sample")
+    {
+        Description = "With --coincidences: run only so many, drawn by --base-seed",
+    };
+
     private static readonly Option<int> Jobs =
         new("--jobs") { Description = "How many histories to run at the same time", DefaultValueFactory = _ => Environment.ProcessorCount };
 
@@ -43,7 +56,7 @@ internal static class SimulateCommand
     {
         RootCommand root = new("Simulates whole clusters of MeshNet's real actors in virtual time, under faults, and checks its invariants.")
         {
-            Seeds, Nodes, BaseSeed, Seed, Nat, Trace, Scenario, Sabotage, Jobs,
+            Seeds, Nodes, BaseSeed, Seed, Nat, Trace, Scenario, Sabotage, Coincidences, Sample, Jobs,
         };
         root.SetAction(Run);
         return root;
@@ -58,6 +71,13 @@ internal static class SimulateCommand
         {
             Console.Error.WriteLine("--nodes must be 2 to 2000, and --seeds at least 1");
             return 2;
+        }
+
+        if (parsed.GetValue(Coincidences) is [_, ..] texts)
+        {
+            ulong draw = parsed.GetValue(BaseSeed) ?? 1;
+            List<Coincidence> cases = Enumeration.Select(texts, parsed.GetValue(Sample), draw);
+            return Enumeration.Run(cases, parsed.GetValue(Jobs), parsed.GetValue(Trace), Console.Out);
         }
 
         if (parsed.GetValue(Scenario) is { Length: > 0 } scenario)

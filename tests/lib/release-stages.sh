@@ -2,7 +2,8 @@
 # The stages of tests/run --release.
 # shellcheck disable=SC2034,SC2154 # tests/release reads the lists, and lab/lib/common.sh sets $repository
 
-stages=(quick manual long lab demo compose-lab chaos docker-26 docker-28 guest arm64 simulator simulator-nat)
+stages=(quick manual long lab demo compose-lab chaos docker-26 docker-28 guest arm64 simulator simulator-nat
+  coincidences)
 declare -A described=(
   [quick]='format, linters and the tests that need no root, including those of the docs'
   [manual]="the manual's code blocks on real engines, and the manual in the packages"
@@ -17,6 +18,7 @@ declare -A described=(
   [arm64]='the arm64 package in a mesh with an x86-64 host'
   [simulator]='1,000 simulated histories with fresh seeds'
   [simulator-nat]='1,000 more, with hosts behind NAT'
+  [coincidences]='every simulated operator command with every one and two other events'
 )
 
 # The files that a stage depends on. Each line is a list of git pathspecs, whose exclusions apply to that line alone.
@@ -32,7 +34,7 @@ stage_inputs() {
     chaos) test_support && say tests/Lab/Chaos ;;
     guest) say 'tests/run tests/lib tests/Fuzz tests/Linux tests/Guest :!tests/Guest/arm64*' ;;
     arm64) say 'tests/Guest/arm64*' ;;
-    simulator*)
+    simulator* | coincidences)
       say 'tests/simulate tests/Simulation tests/Deterministic :!*.md'
       say 'tests/Protocol/AdminCluster/Akka* tests/Protocol/Membership/Swim* :!*Tests.cs'
       ;;
@@ -48,7 +50,7 @@ test_support() {
 
 # Gets what a stage needs. If that fails, the stage could not run, which says nothing about MeshNet.
 prepare_stage() {
-  case $1 in simulator*) return ;; esac
+  case $1 in simulator* | coincidences) return ;; esac
   MESHNET_TESTS_LONG=1 ensure_packages
   case $1 in
     compose-lab) ensure_engines 28 ;;
@@ -74,6 +76,7 @@ test_stage() {
     arm64) "$run" --arm64 ;;
     simulator) simulate_fresh --nodes 3 5 9 ;;
     simulator-nat) simulate_fresh --nodes 3 4 --nat ;;
+    coincidences) "$repository/tests/simulate" --coincidences all ;;
   esac
 }
 

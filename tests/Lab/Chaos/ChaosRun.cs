@@ -19,6 +19,7 @@ public sealed class ChaosRun
         _hosts = lab.Hosts.Count;
         _seed = seed;
         _faults = new(lab, troubles, journal);
+        Operator = new(lab.Hosts, troubles, journal, seed);
         _refusals = new(troubles);
         _watch = new(lab, [.. networks, kept], journal);
         _workers = [.. lab.Hosts.Select(host => new ContainerWorker(host, networks, troubles, _refusals, journal, seed + host.Number))];
@@ -30,6 +31,8 @@ public sealed class ChaosRun
     /// <summary>What was refused without a reason that makes sense.</summary>
     public IReadOnlyList<string> Senseless => _refusals.Senseless;
 
+    public ChaosOperator Operator { get; }
+
     public int Started => _workers.Sum(worker => worker.Started);
 
     /// <summary>Lets it all go on for so long, or until an address is held twice; then undoes every fault.</summary>
@@ -40,7 +43,8 @@ public sealed class ChaosRun
         over.CancelAfter(duration);
         Task watch = OrStop(_watch.Run(watched.Token), over);
         Task faults = OrStop(_faults.Run(ChaosPlan.Draw(_seed, _hosts, duration), over.Token), over);
-        await Task.WhenAll([faults, .. _workers.Select(worker => OrStop(worker.Run(over.Token), over))]);
+        Task commands = OrStop(Operator.Run(over.Token), over);
+        await Task.WhenAll([faults, commands, .. _workers.Select(worker => OrStop(worker.Run(over.Token), over))]);
         await _faults.UndoAll();
         await watched.CancelAsync();
         await watch;
@@ -73,6 +77,7 @@ public sealed class ChaosRun
     {
         Figures.Print($"containers: {Started} started, {_workers.Sum(worker => worker.Removed)} removed; {_watch.Summary}");
         Figures.Print($"faults: {string.Join(", ", _faults.Done.Select(done => $"{done.Value} {done.Key}"))}");
+        Figures.Print($"operator: {string.Join(", ", Operator.Done.Select(done => $"{done.Value} {done.Key}"))}");
         Figures.Print($"commands that failed because their own host was off or without a daemon: {_refusals.HostInTrouble}");
         foreach ((string sentence, int count) in _refusals.Counts)
         {

@@ -7,6 +7,7 @@ public sealed class HostTroubles(int hosts, TimeSpan grace)
     private readonly Dictionary<int, TimeSpan> _ends = Enumerable.Range(0, hosts + 1).ToDictionary(host => host, _ => TimeSpan.MinValue);
 
     private readonly HashSet<int> _removed = [];
+    private readonly HashSet<int> _everRemoved = [];
     private readonly Lock _lock = new();
 
     /// <summary>Between hosts.</summary>
@@ -29,6 +30,15 @@ public sealed class HostTroubles(int hosts, TimeSpan grace)
         lock (_lock)
         {
             _removed.Add(host);
+            _everRemoved.Add(host);
+        }
+    }
+
+    public bool WasEverRemoved(int host)
+    {
+        lock (_lock)
+        {
+            return _everRemoved.Contains(host);
         }
     }
 

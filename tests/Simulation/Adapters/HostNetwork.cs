@@ -40,6 +40,9 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     /// <summary>As <c>nat.hole-punching</c>.</summary>
     public bool Punches { get; set; } = true;
 
+    /// <summary>As <c>overlay.encrypt-all-paths</c>.</summary>
+    public bool EncryptsAll { get; set; }
+
     public TunnelDevice Tunnel { get; set; } = null!;
 
     /// <summary>What its daemon reads from its kernel and its settings.</summary>
@@ -50,6 +53,7 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
         Published = [.. new[] { IsForwarded ? Address.Address : SecondAddress, HasIpv4 ? Ipv6 : null }.OfType<IPAddress>()],
         Relays = Relays,
         Punches = Punches,
+        ClearText = new(EncryptsAll, []),
     };
 
     /// <summary>Null while no daemon runs.</summary>

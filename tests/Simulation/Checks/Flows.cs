@@ -36,11 +36,15 @@ internal sealed class Flows
     /// <param name="when">Ends the sentence of the violation.</param>
     public void RequireNoLoss(string rule, string when)
     {
-        if (_flows.Find(flow => flow.Arrived != flow.Sent) is { } flow)
+        if (FindLoss() is { } loss)
         {
-            throw new Violation(rule, $"{flow.Sent - flow.Arrived} of {flow.Sent} packets {flow} were lost {when}");
+            throw new Violation(rule, $"{loss} {when}");
         }
     }
+
+    public string? FindLoss() => _flows.Find(flow => flow.Arrived != flow.Sent) is { } flow
+        ? $"{flow.Sent - flow.Arrived} of {flow.Sent} packets {flow} were lost"
+        : null;
 
     private void Send(Flow flow)
     {

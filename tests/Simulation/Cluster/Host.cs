@@ -12,8 +12,10 @@ using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Paths;
 using MeshNet.Actors.Plugin;
+using MeshNet.Actors.Transit;
 using MeshNet.Actors.Transport;
 using MeshNet.Deterministic;
+using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
@@ -67,6 +69,13 @@ internal sealed class Host
     public StartWitness Witness { get; private set; } = new();
 
     public OverlayKernel Kernel { get; } = new();
+
+    public SimulatedIngress Ingress { get; private set; } = new();
+
+    public SimulatedRouting Routing { get; private set; } = new();
+
+    /// <summary>The settings below <c>ingress</c>, which the daemon reads when it starts.</summary>
+    public IngressLimits IngressLimits { get; set; } = IngressLimits.None;
 
     public Engine Engine { get; }
 
@@ -181,6 +190,8 @@ internal sealed class Host
         Disk.LosePower();
         Engine.Crash();
         Kernel.Crash();
+        Ingress = new();
+        Routing = new();
         Network.Tunnel.Remove();
         _sandboxes.Clear();
     }
@@ -331,8 +342,9 @@ internal sealed class Host
             new MeshNodeAdapters(Disk, Network,
             [
                 DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
-                DockerActor.Feature(engine, engine), IngressActor.Feature(new QuietIngress(), engine),
-                FeatureActor.Of("bridges", (_, parts) => new BridgesActor(new QuietBridges(), parts.Mesh)), PathsActor.Feature(Network.Tunnel, Network.Tunnel),
+                DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, engine, IngressLimits),
+                FeatureActor.Of("transit", (_, parts) => new TransitActor(Routing, parts.Mesh)),
+                FeatureActor.Of("bridges", (_, parts) => new BridgesActor(Routing, parts.Mesh)), PathsActor.Feature(Network.Tunnel, Network.Tunnel),
             ]));
         System = _world.Loop.CreateSystem(Name, Processor);
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");

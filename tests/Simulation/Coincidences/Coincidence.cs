@@ -1,58 +1,45 @@
 namespace MeshNet.Simulation.Coincidences;
 
-/// <summary>One operator command, and the one or two other events that happen around it.</summary>
-internal sealed record Coincidence(int Hosts, bool HasNat, OperatorCommand Command, ImmutableArray<Incident> Incidents)
+/// <summary>What an operator does, and the one or two other events that happen around it.</summary>
+internal sealed record Coincidence(int Hosts, bool HasNat, Procedure Procedure, ImmutableArray<Incident> Incidents)
 {
-    /// <summary>A prime, so that each share has a mix of commands and incidents.</summary>
-    private const int Shares = 499;
-
-    /// <summary>
-    /// The host on which the command runs. With NAT, it is behind NAT unless there are only two hosts.
-    /// </summary>
-    public int Author => Hosts == 2 ? 0 : 1;
-
-    /// <summary>The host that the command is about.</summary>
-    public int Target => Hosts - 1;
-
-    /// <summary>Plays the share of all coincidences that the seed selects, in meshes up to the given size.</summary>
-    public static void Play(int nodes, ulong seed, TextWriter output)
-    {
-        Coincidence[] all = [.. Enumerable.Range(2, nodes - 1).SelectMany(All)];
-        Coincidence[] share = [.. all.Where((_, index) => (ulong)index % Shares == seed % Shares)];
-        output.WriteLine($"{share.Length} of {all.Length} coincidences; the seeds 1 to {Shares} cover all");
-        int failures = 0;
-        foreach (Coincidence coincidence in share)
-        {
-            try
-            {
-                new CoincidenceRun(coincidence, seed).Play();
-            }
-            catch (Violation violation)
-            {
-                output.WriteLine($"{coincidence}: {violation.Summary}");
-                failures++;
-            }
-        }
-
-        Scenarios.Stage.Require(failures == 0, "scenario", $"{failures} coincidences break an invariant");
-    }
-
-    public override string ToString() =>
-        $"{Hosts} hosts{(HasNat ? " with NAT" : "")}, {Command}, {string.Join(", ", Incidents)}";
-
-    private static IEnumerable<Coincidence> All(int hosts) =>
+    public static IEnumerable<Coincidence> All =>
+        from procedure in Procedures.All
+        from hosts in Enumerable.Range(2, 4)
         from hasNat in (bool[])[false, true]
-        from command in Enum.GetValues<OperatorCommand>()
-        let plain = new Coincidence(hosts, hasNat, command, [])
+        where hasNat || !procedure.NeedsNat
+        let plain = new Coincidence(hosts, hasNat, procedure, [])
         from incidents in plain.Sequences()
         select plain with { Incidents = incidents };
 
+    /// <summary>The host on which the commands run.</summary>
+    public int Author => Hosts == 2 && !Procedure.LosesServer ? 0 : 1;
+
+    /// <summary>The host that the commands are about.</summary>
+    public int Target => Procedure.LosesServer ? 0 : Hosts - 1;
+
+    /// <summary>The other host that incidents happen to; the author if there is no other.</summary>
+    public int Bystander => Hosts switch
+    {
+        2 when Procedure.EndsTarget => Author,
+        2 => Target,
+        3 when !Procedure.LosesServer => 0,
+        _ => 2,
+    };
+
+    /// <summary>The name lists the steps in order, and is the seed of the history.</summary>
+    public override string ToString()
+    {
+        ILookup<bool, string> steps = Incidents.ToLookup(one => one.IsBefore, one => $"host{one.Host} {one.Kind}");
+        string story = string.Join(", ", steps[true].Append(Procedure.Name).Concat(steps[false]));
+        return $"{Hosts} {(HasNat ? "nat" : "flat")}: {story}.";
+    }
+
     private IEnumerable<ImmutableArray<Incident>> Sequences()
     {
-        int bystander = Hosts > 3 ? 2 : 0;
         Incident[] incidents =
         [
-            .. from host in new[] { Author, bystander }.Distinct()
+            .. from host in new[] { Author, Bystander }.Distinct()
                from kind in Enum.GetValues<IncidentKind>()
                from isBefore in (bool[])[true, false]
                let incident = new Incident(kind, host, isBefore)
@@ -76,20 +63,27 @@ internal sealed record Coincidence(int Hosts, bool HasNat, OperatorCommand Comma
             return incident.Kind is IncidentKind.Restarts or IncidentKind.IsCutOff;
         }
 
-        // The first host stays, so that a mesh remains. The scenario lost-server takes it away.
+        // The first host stays, so that a mesh remains. The procedure replace-server takes it away.
         return incident.Host != 0 || !incident.IsFinal;
     }
 }
 
-/// <summary>Something that happens to a host before or after the command.</summary>
+/// <summary>Something that happens to a host before or after the commands.</summary>
 internal sealed record Incident(IncidentKind Kind, int Host, bool IsBefore)
 {
     public bool IsFinal => Kind is IncidentKind.Leaves or IncidentKind.IsRemoved or IncidentKind.IsReplaced;
 
     public bool MayPrecede(Incident next) =>
-        next != this && (IsBefore || !next.IsBefore) && !(IsFinal && next.Host == Host);
+        next != this && (IsBefore || !next.IsBefore) && (next.Host != Host || Allows(next.Kind));
 
-    public override string ToString() => $"host{Host} {Kind} {(IsBefore ? "before" : "after")}";
+    /// <summary>A host without a daemon cannot leave, and stopping it again changes nothing.</summary>
+    private bool Allows(IncidentKind next) => Kind switch
+    {
+        IncidentKind.StopsDaemon or IncidentKind.LosesPower =>
+            next is IncidentKind.Restarts or IncidentKind.IsRemoved or IncidentKind.IsReplaced,
+        IncidentKind.IsCutOff => next != Kind,
+        _ => !IsFinal,
+    };
 }
 
 internal enum IncidentKind
@@ -101,12 +95,4 @@ internal enum IncidentKind
     Leaves,
     IsRemoved,
     IsReplaced,
-}
-
-internal enum OperatorCommand
-{
-    RemoveDeadHost,
-    LockOutStolenHost,
-    RevokeToken,
-    RotateKey,
 }

@@ -1,71 +1,49 @@
+using MeshNet.Protocol.Keys;
 using MeshNet.Simulation.Checks;
 using MeshNet.Simulation.Scenarios;
-using static MeshNet.Simulation.Cluster.Placement;
 
 namespace MeshNet.Simulation.Coincidences;
 
 /// <summary>Plays one <see cref="Coincidence"/>, checks after each step, and finally brings all hosts back.</summary>
-internal sealed class CoincidenceRun
+internal sealed class CoincidenceRun(Coincidence coincidence, Action<string>? trace)
 {
-    /// <summary>Longer than the detection of a failure, and than a lock-out may take.</summary>
-    private const int StepMilliseconds = 15_000;
+    private const int Step = OperatedMesh.StepMilliseconds;
 
-    private readonly Coincidence _case;
-    private readonly Stage _stage;
-    private readonly Host _target;
-    private readonly string _token;
-    private readonly RestrictionChecks _checks;
-    private readonly List<Host> _lost = [];
+    private static readonly TimeSpan RecoveryMax = TimeSpan.FromSeconds(90);
 
-    public CoincidenceRun(Coincidence coincidence, ulong seed)
-    {
-        Placement[] sites = coincidence.HasNat ? [Open, Cone(1), Symmetric(2), Open, Cone(3)] : [];
-        _case = coincidence;
-        _stage = new NatMesh(coincidence.Hosts, seed, [.. sites.Take(coincidence.Hosts)]).Stage;
-        _target = _stage.Hosts[coincidence.Target];
-        _token = AdmissionToken.Find(Stage.Ask<JoinSecret>(_target, new GetOwnToken()).Secret)!.Id;
-        _stage.Pass(3000);
-        _checks = new(_stage.World, _target, _token, coincidence.Command);
-    }
+    private readonly OperatedMesh _mesh = new(coincidence, trace);
+    private readonly List<CommandWatch> _watches = [];
+    private readonly List<Host> _rebooted = [];
+
+    /// <summary>The hosts whose kernel has been off or cut off.</summary>
+    private readonly HashSet<Host> _disturbed = [];
+
+    private Stage Stage => _mesh.Stage;
+
+    private OperatorCommand[] Commands => coincidence.Procedure.Commands;
 
     public void Play()
     {
-        if (_case.Command == OperatorCommand.RemoveDeadHost)
-        {
-            Lose(_target);
-        }
-        else if (_case.Command == OperatorCommand.LockOutStolenHost)
-        {
-            _target.Crash();
-        }
-
+        Await(FindLoss);
+        Array.ForEach(Commands, command => command.Prepare?.Invoke(_mesh));
+        Await(() => _mesh.Target.IsLeaving ? "the target has not left" : null);
+        Stage.Pass(3000);
         Happen(isBefore: true);
-        Host author = _stage.Hosts[_case.Author];
-        if (Request(author, CommandRequest()) is not Refused)
-        {
-            _checks.NoteSuccess(author);
-        }
-
+        trace?.Invoke($"step: {coincidence.Procedure.Name}");
+        _watches.AddRange(Commands.Select(command => new CommandWatch(_mesh, command)));
+        _watches.ForEach(watch => watch.Run(mayBeRefused: coincidence.Incidents[0].IsBefore));
         PassAndCheck();
         Happen(isBefore: false);
+        trace?.Invoke("step: recovery");
         Recover();
     }
 
-    private static object Request(Host host, IMeshRequest request) => host.Ask<object>(host.Parts!.Mesh, request);
-
-    private IMeshRequest CommandRequest() => _case.Command switch
-    {
-        OperatorCommand.RemoveDeadHost => new RemoveNodes([_target.Name], AssertOff: true),
-        OperatorCommand.LockOutStolenHost => new RemoveNodes([_target.Name], AssertOff: false, Force: true),
-        OperatorCommand.RevokeToken => new RevokeToken(_token),
-        _ => RotateKey.Instance,
-    };
-
     private void Happen(bool isBefore)
     {
-        foreach (Incident incident in _case.Incidents.Where(incident => incident.IsBefore == isBefore))
+        foreach (Incident incident in coincidence.Incidents.Where(incident => incident.IsBefore == isBefore))
         {
-            Happen(incident.Kind, _stage.Hosts[incident.Host]);
+            trace?.Invoke($"step: {incident}");
+            Happen(incident.Kind, Stage.Hosts[incident.Host]);
             PassAndCheck();
         }
     }
@@ -79,88 +57,117 @@ internal sealed class CoincidenceRun
                 break;
             case IncidentKind.LosesPower:
                 host.LosePower();
+                _rebooted.Add(host);
                 break;
             case IncidentKind.Restarts:
-                host.Crash();
-                host.Start();
+                OperatedMesh.Restart(host);
                 break;
             case IncidentKind.IsCutOff:
-                _stage.Part([host]);
+                _mesh.CutOff(host);
                 break;
             case IncidentKind.Leaves:
-                _stage.Workload.Leave(host);
+                _mesh.Leave(host);
                 break;
             case IncidentKind.IsRemoved:
-                Lose(host);
-                RemoveLost([host]);
+                _mesh.Lose(host);
+                _mesh.Remove(host);
                 break;
             case IncidentKind.IsReplaced:
-                Lose(host);
-                RemoveLost([host]);
-                AddHost();
+                Happen(IncidentKind.IsRemoved, host);
+                Stage.Pass(Step);
+                _mesh.AddHost(waitsForAll: true);
                 break;
-        }
-    }
-
-    private void Lose(Host host)
-    {
-        host.Die();
-        _lost.Add(host);
-        _stage.Pass(StepMilliseconds);
-    }
-
-    /// <summary>A removal that is refused, or cannot be asked for now, is repeated when all hosts are back.</summary>
-    private void RemoveLost(List<Host> hosts)
-    {
-        if (hosts.Count > 0 && _stage.Hosts[0].IsUp)
-        {
-            Request(_stage.Hosts[0], new RemoveNodes([.. hosts.Select(host => $"{host.Id}")], AssertOff: true));
-            _stage.Pass(StepMilliseconds);
-        }
-    }
-
-    /// <summary>A simulated host joins with the mesh's key, so it needs a contact that has the newest.</summary>
-    private void AddHost()
-    {
-        World world = _stage.World;
-        bool isPartitioned = world.Members.Any(host => !world.Underlay.IsOpen(0, host.Index));
-        if (world.Hosts[0].IsUp && !isPartitioned)
-        {
-            int index = world.Hosts.Count;
-            world.Hosts.Add(new(world, index, world.Random.Child($"new {index}"), Open) { JoinsThrough = world.Hosts[0] });
-            world.Hosts[index].Start();
         }
     }
 
     private void PassAndCheck()
     {
-        _stage.Pass(StepMilliseconds);
-        _checks.Check();
+        _disturbed.UnionWith(Stage.Hosts.Where(host => !_mesh.IsConnected(host)));
+        Flows flows = FlowsAmong(MayLosePackets() ? [] : _mesh.Honest.Except(_disturbed));
+        flows.Run(Step, step: 1000);
+        flows.RequireNoLoss("I3", "although both kernels and the path between them were up");
+        Check();
+    }
+
+    /// <summary>An open host that goes away may be a relay, which takes seconds and a daemon to replace.</summary>
+    private bool MayLosePackets()
+    {
+        IEnumerable<Host> gone = Stage.Hosts.Except(_mesh.Honest).Concat(_disturbed);
+        bool losesRelay = coincidence.HasNat && gone.Any(host => host.Network.Site is null);
+        return losesRelay || (coincidence.Procedure.ChangesPaths && _watches.Count > 0);
+    }
+
+    private void Check()
+    {
+        KernelChecks.Check(_mesh, _rebooted);
+        _watches.ForEach(watch => watch.Check());
     }
 
     private void Recover()
     {
-        _stage.World.Underlay.HealCuts();
-        foreach (Host host in _stage.World.Members.ToArray())
-        {
-            host.Start();
-        }
+        _mesh.BringAllBack();
+        Stage.Pass(Step);
+        Await(FindUnsettled);
+        _mesh.RemoveLost(includesTarget: !coincidence.Procedure.EndsTarget);
+        Await(FindUnsettled);
+        _mesh.AddWaitingHosts();
+        Await(() => FindUnsettled() ?? FindDisagreement());
+        Check();
 
-        _stage.Pass(3 * StepMilliseconds);
-        _checks.CheckAllAgree();
-        if (_case.Command == OperatorCommand.LockOutStolenHost)
-        {
-            Lose(_target);
-        }
+        trace?.Invoke("step: all daemons restart");
+        Array.ForEach(_mesh.Honest, OperatedMesh.Restart);
+        Stage.Pass(Step / 3);
+        Check();
 
-        RemoveLost(_lost);
-        if (_stage.World.Members.Count() > 1)
-        {
-            _stage.Until(TimeSpan.FromSeconds(60), _stage.FindStranger, stepMilliseconds: 1000);
-        }
-
-        Flows flows = new(_stage.World, _stage.World.Live.Containers.Values.Select(live => live.Container));
-        flows.Run(1000, step: 500);
-        flows.RequireNoLoss("I2", "after all hosts were back");
+        Array.ForEach(Commands, command => command.Finish?.Invoke(_mesh));
+        _mesh.RemoveLost(includesTarget: true);
+        Await(() => FindUnsettled() ?? FindLoss());
+        KernelChecks.Check(_mesh, rebooted: []);
     }
+
+    private void Await(Func<string?> missing)
+    {
+        Stage.Pass(1000);
+        Stage.Until(RecoveryMax, missing, stepMilliseconds: 1000);
+    }
+
+    private string? FindDisagreement() =>
+        _watches.Select(watch => watch.FindDisagreement()).FirstOrDefault(text => text is not null);
+
+    /// <summary>The honest hosts reach each other, and have the same records and one key.</summary>
+    private string? FindUnsettled()
+    {
+        ulong root = Stage.Status(_mesh.Server).RootHash;
+        foreach (Host host in _mesh.Honest)
+        {
+            KeyReport report = KeyCommands.ReportOf(host);
+            IEnumerable<NodeId> reached = report.Hosts.Where(row => row.Reachable).Select(row => row.Node);
+            if (_mesh.Honest.ExceptBy(reached, peer => peer.Id).FirstOrDefault() is { } peer)
+            {
+                return $"{host.Name} does not reach {peer.Name}";
+            }
+
+            if (Stage.Status(host).RootHash != root || !Keyring.Load(host.Disk.Read, _mesh.World.Secret).IsSettled)
+            {
+                return $"{host.Name} has other records or keys than {_mesh.Server.Name}";
+            }
+        }
+
+        return null;
+    }
+
+    private string? FindLoss()
+    {
+        if (_mesh.Honest.FirstOrDefault(host => host.Engine.Containers.Values.Any(one => !one.IsRunning)) is { } idle)
+        {
+            return $"a container of {idle.Name} does not run";
+        }
+
+        Flows flows = FlowsAmong(_mesh.Honest);
+        flows.Run(500, step: 500);
+        return flows.FindLoss();
+    }
+
+    private Flows FlowsAmong(IEnumerable<Host> hosts) => new(
+        _mesh.World, hosts.Select(host => OperatedMesh.Serving(host, OperatedMesh.PortOf(host))).OfType<Container>());
 }

@@ -20,6 +20,9 @@ internal sealed class Container(
 
     public bool RestartsAlways { get; } = restartsAlways;
 
+    public ImmutableSortedDictionary<string, string> Labels { get; set; } =
+        ImmutableSortedDictionary<string, string>.Empty;
+
     /// <summary>Docker's 64 digits; empty while the container has no endpoint.</summary>
     public string EngineEndpointId { get; set; } = "";
 

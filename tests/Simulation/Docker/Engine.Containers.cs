@@ -9,7 +9,8 @@ internal sealed partial class Engine
 
     /// <summary><c>docker run</c>.</summary>
     /// <exception cref="EngineException">The container could not be started; it is gone then, unless it is to run always.</exception>
-    public async Task<Container> RunAsync(string name, string networkName, uint? address, bool restartsAlways)
+    public async Task<Container> RunAsync(
+        string name, string networkName, uint? address, bool restartsAlways, Dictionary<string, string>? labels = null)
     {
         CheckUp();
         EngineNetwork network = Networks.Values.FirstOrDefault(network => network.Name == networkName)
@@ -20,6 +21,7 @@ internal sealed partial class Engine
         }
 
         Container container = new(NewId(), name, network.Name, network.Id, address, restartsAlways);
+        container.Labels = container.Labels.AddRange(labels ?? []);
         Containers[container.Id] = container;
         Events.Emit(EngineEventKind.ContainerCreated, "", container.Id);
         try

@@ -96,7 +96,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         container.Name,
         container.IsRunning,
         container.EngineNetworkId,
-        ImmutableSortedDictionary<string, string>.Empty,
+        container.Labels,
         [container.EngineNetworkId])
     {
         References = [new(container.NetworkName, container.EngineNetworkId) { FixedAddress = container.WantedAddress is { } wanted ? Ipv4.ToText(wanted) : "" }],
@@ -110,7 +110,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         container.RestartsAlways ? "always" : "no",
         container.StartError,
         "",
-        ImmutableSortedDictionary<string, string>.Empty,
+        container.Labels,
         [],
         [new EngineEndpoint(container.EngineNetworkId, container.EngineEndpointId, [container.Id[..12]])])
     {

@@ -66,7 +66,7 @@ internal static class LostServer
     }
 
     /// <summary><c>meshnet join ADDRESS</c> on members.</summary>
-    private static void Call(Stage stage, Host[] callers, Host server)
+    public static void Call(Stage stage, Host[] callers, Host server)
     {
         for (int second = 0; second < 15; second++)
         {

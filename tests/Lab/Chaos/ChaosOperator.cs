@@ -1,0 +1,136 @@
+using System.Text.Json;
+
+namespace MeshNet.Lab.Tests.Chaos;
+
+/// <summary>Runs an operator's commands on random hosts during the faults, and checks their effects later.</summary>
+public sealed class ChaosOperator(IReadOnlyList<LabHost> hosts, HostTroubles troubles, ChaosJournal journal, int seed)
+{
+    private const string Prefix = "desk";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+
+    private readonly Random _random = new(seed);
+    private readonly List<(LabHost By, string Name)> _removedClients = [];
+    private readonly List<(LabHost By, string Name)> _revokedTokens = [];
+
+    /// <summary>How often each command has succeeded. During a fault, any may be refused.</summary>
+    public SortedDictionary<string, int> Done { get; } = new(StringComparer.Ordinal);
+
+    public async Task Run(CancellationToken stop)
+    {
+        using PeriodicTimer pace = new(Interval);
+        for (int round = 1; !stop.IsCancellationRequested; round++)
+        {
+            foreach (Func<Task> step in Steps(AnyHost(), round).TakeWhile(_ => !stop.IsCancellationRequested))
+            {
+                await step();
+                await pace.WaitForNextTickAsync(CancellationToken.None);
+            }
+        }
+    }
+
+    /// <summary>No host lists a removed client or a revoked token (I15). Then the rest is removed.</summary>
+    public async Task CheckAndCleanUp(TimeSpan timeout)
+    {
+        foreach (LabHost host in hosts)
+        {
+            await IsNotListed(host, "client", _removedClients, timeout);
+            await IsNotListed(host, "token", _revokedTokens, timeout);
+        }
+
+        await Eventually.Becomes("the operator's networks are gone", RemoveNetworks, left => left == 0, timeout);
+    }
+
+    private static async Task<string[]> List(LabHost host, string kind) =>
+        (await host.MeshNet(kind, "ls")).Output.Split(' ', '\n');
+
+    /// <summary>A restriction may be lost with a host that is removed before any other has heard of it.</summary>
+    private async Task IsNotListed(LabHost host, string kind, List<(LabHost By, string Name)> ended, TimeSpan timeout)
+    {
+        string[] names = [.. ended.Where(one => !troubles.WasEverRemoved(one.By.Number)).Select(one => one.Name)];
+        await Eventually.Becomes(
+            $"{host.Name} lists no ended {kind}",
+            async () => string.Join(' ', names.Intersect(await List(host, kind))),
+            listed => listed.Length == 0,
+            timeout);
+    }
+
+    /// <summary>The network stays until the end, because its removal would end the client too.</summary>
+    private Func<Task>[] Steps(LabHost host, int round) =>
+    [
+        () => Try(hosts[0], "network create", Prefix, "--subnet", "10.84.0.0/24"),
+        () => Try(host, "network create", $"{Prefix}{round}"),
+        () => Try(host, "network expose", Prefix),
+        () => Try(host, "client add", $"phone{round}", "--network", Prefix, "--endpoint", host.Address),
+        () => InviteAndRevoke(AnyHost()),
+        () => RemoveClient(AnyHost(), $"phone{round}"),
+        () => Try(host, "network unexpose", Prefix),
+        () => Try(AnyHost(), "network rm", $"{Prefix}{round}"),
+        RotateKey,
+    ];
+
+    private LabHost AnyHost() => hosts[_random.Next(hosts.Count)];
+
+    private async Task InviteAndRevoke(LabHost host)
+    {
+        if (await Try(host, "token create", "--json") is not { Ok: true } created)
+        {
+            return;
+        }
+
+        string id = JsonElement.Parse(created.Stdout).GetProperty("Id").GetString()!;
+        if ((await Try(host, "token revoke", id)).Ok)
+        {
+            _revokedTokens.Add((host, id));
+        }
+    }
+
+    private async Task RemoveClient(LabHost host, string name)
+    {
+        if ((await Try(host, "client rm", name)).Ok)
+        {
+            _removedClients.Add((host, name));
+        }
+    }
+
+    /// <summary>A host that rejoins with a token from before a rotation is shut out, and would need a reset.</summary>
+    private async Task RotateKey()
+    {
+        if (!troubles.IsIn(HostTroubles.Everywhere) && troubles.Removed.Count == 0)
+        {
+            await Try(AnyHost(), "key rotate");
+        }
+    }
+
+    /// <returns>How many networks there were.</returns>
+    private async Task<int> RemoveNetworks()
+    {
+        string[] words = await List(hosts[0], "network");
+        string[] networks = [.. words.Where(word => word.StartsWith(Prefix, StringComparison.Ordinal))];
+        await Task.WhenAll(hosts.Select(host => host.MeshNet("network", "unexpose", Prefix)));
+        foreach (string client in await List(hosts[0], "client"))
+        {
+            if (client.StartsWith("phone", StringComparison.Ordinal))
+            {
+                await Try(hosts[0], "client rm", client);
+            }
+        }
+
+        foreach (string network in networks)
+        {
+            await Try(hosts[0], "network rm", network);
+        }
+
+        return networks.Length;
+    }
+
+    private async Task<CommandResult> Try(LabHost host, string command, params string[] arguments)
+    {
+        CommandResult result = await host.Exec(Timeout, ["meshnet", .. command.Split(' '), .. arguments]);
+        string outcome = result.Ok ? "done" : result.Stderr.Trim();
+        journal.Write($"{host.Name}: meshnet {command} {string.Join(' ', arguments)}: {outcome}");
+        Done[command] = Done.GetValueOrDefault(command) + (result.Ok ? 1 : 0);
+        return result;
+    }
+}

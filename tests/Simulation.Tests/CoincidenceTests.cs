@@ -1,0 +1,39 @@
+using MeshNet.Simulation.Coincidences;
+
+namespace MeshNet.Simulation.Tests;
+
+/// <summary>A sample of the coincidences. The release tests run all.</summary>
+public sealed class CoincidenceTests
+{
+    public static TheoryData<string> Names => [.. Procedures.All.Select(procedure => procedure.Name)];
+
+    [Theory]
+    [InlineData("2 nat: replace-server, host1 Restarts.", "a new server takes itself for a host behind NAT")]
+    [InlineData("3 nat: host2 Restarts, replace-server.", "a new server lacks the key of an absent site")]
+    [InlineData("2 flat: host0 IsCutOff, host0 Restarts, close.", "ingress freezes on a host that is alone")]
+    [InlineData("2 flat: host0 IsCutOff, host0 Restarts, open.", "routes freeze on a host that is alone")]
+    [InlineData("3 flat: host1 IsCutOff, host1 Restarts, rm-stolen.", "a host that is alone lets a locked-out host in")]
+    [InlineData("2 flat: host0 IsCutOff, settings.", "a lone host ignores ingress.enabled or encrypt-all-paths")]
+    [InlineData("3 nat: host0 IsCutOff, host0 Restarts, settings.", "a host that is alone ignores nat.relay")]
+    [InlineData("4 flat: host2 StopsDaemon, rm-stolen, host1 IsRemoved.", "a lock-out ends with its author")]
+    [InlineData("4 flat: host2 StopsDaemon, close, host1 Leaves.", "client rm ends with its author")]
+    [InlineData("2 flat: host1 IsCutOff, close.", "an unconfirmed revocation is not reported")]
+    [InlineData("3 flat: rm-departed, host1 Restarts.", "a host that has left is not locked out")]
+    [InlineData("4 nat: host2 StopsDaemon, rm-dead.", "preshared keys follow the mesh's key")]
+    public void A_coincidence_does_not_show_the_fault_that_it_guards_against(string name, string fault)
+    {
+        string? violation = Enumeration.FindViolation(Coincidence.All.First(one => one.ToString() == name));
+
+        Assert.True(violation is null, $"{violation}; perhaps {fault}");
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void The_invariants_hold_in_a_sample_of_each_procedure(string name)
+    {
+        StringWriter output = new();
+        List<Coincidence> sample = Enumeration.Select([$" {name}"], sample: 3, seed: 1);
+
+        Assert.True(Enumeration.Run(sample, jobs: 1, traces: false, output) == 0, output.ToString());
+    }
+}
