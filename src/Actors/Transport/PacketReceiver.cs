@@ -18,6 +18,9 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     /// <summary>A packet may have changed what <see cref="PacketSender.Paths"/> knows. The owner resets it.</summary>
     public bool HasPathNews { get; set; }
 
+    /// <summary>The address at which this host last looked for a member; null once that has sent a reject.</summary>
+    public IPEndPoint? Called { get; set; }
+
     private TimeSpan Now => clock.MonotonicClock;
 
     public void Open(InboundPacket packet)
@@ -253,6 +256,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     {
         if (arrival.Kind == PacketKind.Datagram && session.Keys.IsReject(packet, out bool sameCluster))
         {
+            AskUnderRetiredKeys(arrival.Source);
             RejectReceived reject = new(arrival.Source, sameCluster);
             foreach (Inbox inbox in new[] { session.Inbox(WireType.JoinRequest), session.Inbox(WireType.KeyNews) }.OfType<Inbox>().Distinct())
             {
@@ -267,6 +271,24 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         {
             // It may be a joiner with a wrong token.
             Reject(arrival);
+        }
+    }
+
+    /// <summary>
+    /// Two sites that have each rotated the key share only a retired one, and no announcement passes their NATs. A
+    /// member answers this request with its newest wrapped key. A removed host may read the request, so it is empty.
+    /// </summary>
+    private void AskUnderRetiredKeys(IPEndPoint rejecter)
+    {
+        if (!rejecter.Equals(Called) || session.Addresses.View is not { IsCutOff: true })
+        {
+            return;
+        }
+
+        Called = null;
+        foreach (PacketSealer sealer in session.Keys.RetiredSealers)
+        {
+            sender.Send(rejecter, new KeyRequest(), sealer);
         }
     }
 

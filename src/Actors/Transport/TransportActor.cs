@@ -162,6 +162,11 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
 
     private void Send(SendToAddress send)
     {
+        if (send is { Message: Probe, Peer: null })
+        {
+            _receiver.Called = send.To;
+        }
+
         if (send.Message is JoinRequest && !Paths.MayJoin(Now, send.To))
         {
             (_heldJoin, _receiver.HasPathNews) = (send, true);

@@ -26,7 +26,18 @@ internal static class LostServer
         }
     }
 
-    private static void Replace(NatMesh mesh, bool keepsAddress)
+    /// <summary>Each site has locked the server out, and so has a key of its own.</summary>
+    public static void PlayWithRivalKeys(int nodes, ulong seed, TextWriter output)
+    {
+        foreach (bool keepsAddress in (bool[])[false, true])
+        {
+            output.WriteLine($"{(keepsAddress ? "same" : "new")} address");
+            Placement[] sites = [.. Enumerable.Range(1, nodes - 1).Select(host => Cone(Math.Min(host, 2)))];
+            Replace(new NatMesh(nodes, seed++, [Open, .. sites]), keepsAddress, hasRivalKey: true);
+        }
+    }
+
+    private static void Replace(NatMesh mesh, bool keepsAddress, bool hasRivalKey = false)
     {
         Stage stage = mesh.Stage;
         Host lost = mesh.Hosts[0];
@@ -36,6 +47,12 @@ internal static class LostServer
         stage.Pass(20_000);
         Stage.Ask<NodesRemoved>(home, removal);
         stage.Pass(15_000);
+        if (hasRivalKey)
+        {
+            Stage.Ask<NodesRemoved>(mesh.Hosts[2], removal);
+            Stage.Ask<KeyReport>(home, RotateKey.Instance);
+            stage.Pass(30_000);
+        }
 
         Host server = new(stage.World, mesh.Hosts.Count, stage.World.Random.Child("server"), Open)
         {

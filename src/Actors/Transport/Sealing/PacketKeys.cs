@@ -28,6 +28,10 @@ internal sealed class PacketKeys : IDisposable
     /// <summary>The sealer of the key in use.</summary>
     public PacketSealer Sealer => _sealers[_ring.Primary.Fingerprint];
 
+    /// <summary>The sealers of the latest retired keys.</summary>
+    public IEnumerable<PacketSealer> RetiredSealers =>
+        _ring.Keys.Where(key => key.IsRetired).Take(Keyring.KeysMax).Select(key => _sealers[key.Id.Fingerprint]);
+
     public void Use(Keyring ring)
     {
         _ring = ring;
