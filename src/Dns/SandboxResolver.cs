@@ -65,7 +65,7 @@ internal sealed class SandboxResolver(
         }
 
         NameAnswer answer = _table.Find(query.Question);
-        if (answer.Kind == NameAnswerKind.Unknown || answer.IsEarly || _table.IsUndecided(query.Question.Name))
+        if (IsForOthers(answer) || answer.IsEarly || _table.IsUndecided(query.Question.Name))
         {
             return QueryOutcome.Forward;
         }
@@ -105,15 +105,29 @@ internal sealed class SandboxResolver(
         long since = Stopwatch.GetTimestamp();
         _ = DnsQuery.Read(message, out DnsQuery query);
         NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
-        if (answer.Kind == NameAnswerKind.Unknown)
+        if (IsForOthers(answer))
         {
-            return await AskElsewhereAsync(message, transport, since).ConfigureAwait(false);
+            byte[] other = await AskElsewhereAsync(message, transport, since).ConfigureAwait(false);
+            // NXDOMAIN for an alias would tell a caching client that the alias has no addresses either.
+            if (!answer.MayBePublic || !IsNoSuchName(other))
+            {
+                return other;
+            }
+        }
+        else
+        {
+            counters.Answered(since);
         }
 
-        counters.Answered(since);
         byte[] reply = new byte[BytesMax(query, transport)];
         return reply[..WriteShuffled(message, query, answer, reply.Length, reply)];
     }
+
+    private bool IsForOthers(in NameAnswer answer) =>
+        answer.Kind == NameAnswerKind.Unknown || (answer.MayBePublic && upstreams is not null);
+
+    private static bool IsNoSuchName(byte[] reply) =>
+        DnsHeader.TryRead(reply, out DnsHeader header) && header.ResponseCode == DnsResponseCode.NoSuchName;
 
     /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
     private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)

@@ -16,6 +16,9 @@ public readonly record struct NameAnswer(NameAnswerKind Kind, ImmutableArray<uin
     /// <summary>The addresses belong to containers that are not running yet.</summary>
     public bool IsEarly { get; init; }
 
+    /// <summary>The name may be a public one, so this empty answer is given only if no other server knows it.</summary>
+    public bool MayBePublic { get; init; }
+
     public static readonly NameAnswer Unknown = new(NameAnswerKind.Unknown, [], null);
 
     public static readonly NameAnswer NoData = new(NameAnswerKind.NoData, [], null);

@@ -70,17 +70,20 @@ public sealed class NameTable
             return question.Name.Span is Domain ? NameAnswer.NoData : NameAnswer.Unknown;
         }
 
-        // Never forward other record types for our names: an upstream AAAA would bypass the overlay.
+        // An upstream AAAA would bypass the overlay. MX is empty as in Docker, so that mail goes to the container.
         if (Locate(question.Name) is { } place)
         {
             return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4) ? place.Network.Answer(place.Name)
                 : question.Type is DnsType.Aaaa or DnsType.Any ? place.Network.AnswerIpv6(place.Name)
-                : NameAnswer.NoData;
+                : NameAnswer.NoData with { MayBePublic = question.Type != DnsType.Mx && MayBePublic(question.Name) };
         }
 
         if (ServiceName.TryParse(question.Name, out ServiceName service) && Locate(service.Host) is { } host)
         {
-            return question.Type is DnsType.Srv or DnsType.Any ? InDomainOf(question.Name, host.Network.Serving(host.Name, service)) : NameAnswer.NoData;
+            NameAnswer served = question.Type is DnsType.Srv or DnsType.Any
+                ? InDomainOf(question.Name, host.Network.Serving(host.Name, service))
+                : NameAnswer.NoData;
+            return served with { MayBePublic = served.Kind == NameAnswerKind.NoData && MayBePublic(service.Host) };
         }
 
         return question.Name.Span is Domain ? NameAnswer.NoData
@@ -90,6 +93,25 @@ public sealed class NameTable
     }
 
     private static bool IsInDomain(NameText name) => name.Span.EndsWith(Suffix, StringComparison.Ordinal);
+
+    /// <summary>True for an alias such as <c>mail.example.com</c>, but not for a form that MeshNet derives.</summary>
+    private bool MayBePublic(NameText name)
+    {
+        if (!name.Span.Contains('.') || IsInDomain(name))
+        {
+            return false;
+        }
+
+        foreach (NetworkNames network in _networks)
+        {
+            if (network.IsContainers(name))
+            {
+                return true;
+            }
+        }
+
+        return _links.ContainsKey(name);
+    }
 
     /// <summary>A host resolves SRV targets only with the domain.</summary>
     private static NameAnswer InDomainOf(NameText asked, NameAnswer served) =>

@@ -106,7 +106,8 @@ public sealed class NetworkNames
     public ImmutableArray<string> NamesOf(EndpointView endpoint) =>
         [.. NameIndex.NamesOf(endpoint).Where(name => Find(name).Contains(endpoint.Address))];
 
-    private bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
+    /// <summary>Whether the name is exactly that of a container or an alias.</summary>
+    public bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
 
     private NamedEndpoints SelectPlain(NameText name) =>
         !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]] : _index.Value[name];

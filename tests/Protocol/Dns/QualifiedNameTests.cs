@@ -61,6 +61,22 @@ public sealed class QualifiedNameTests
         Assert.Equal(["2", "3", "4"], Find(table, "_80._tcp.web.demo.meshnet.internal", DnsType.Srv).Hosts.Select(target => Addresses(table, target)));
     }
 
+    [Theory]
+    [InlineData("mail.example.com", DnsType.Txt, true)]
+    [InlineData("_25._tcp.mail.example.com", DnsType.Srv, true)]
+    [InlineData("mail.example.com", DnsType.Aaaa, false)]
+    [InlineData("mail.example.com", DnsType.Mx, false)]
+    [InlineData("mail", DnsType.Txt, false)]
+    [InlineData("mail.demo", DnsType.Txt, false)]
+    [InlineData("tasks.mail", DnsType.Txt, false)]
+    [InlineData("mail.example.com.demo.meshnet.internal", DnsType.Txt, false)]
+    public void Other_records_are_looked_up_outside_only_for_an_alias_with_a_dot(string name, DnsType type, bool asks)
+    {
+        EndpointView mail = Endpoint(2, "mail", "10.0.0.2", aliases: ["Mail.example.com"]);
+        NameAnswer answer = Find(new([new NetworkNames(Network(1, "demo", "10.0.0.0/24", mail))]), name, type);
+        Assert.Equal((NameAnswerKind.NoData, asks), (answer.Kind, answer.MayBePublic));
+    }
+
     private static NameTable Table(EndpointHealth here = EndpointHealth.None, EndpointHealth there = EndpointHealth.None, string otherName = "Two.example.com")
     {
         NetworkView demo = Network(
