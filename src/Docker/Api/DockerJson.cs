@@ -38,6 +38,7 @@ internal static class DockerJson
         json.WriteStartObject();
         WriteCommon(json, container);
         WriteTexts(json, "Names", [$"/{container.Name}"]);
+        json.WriteString("ImageID", "");
         json.WriteString("Command", "");
         json.WriteString("State", container.State);
         json.WriteString("Status", container.Health switch
