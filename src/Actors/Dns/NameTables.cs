@@ -26,7 +26,7 @@ internal sealed class NameTables
 
         MeshView? last = _view;
         _view = view;
-        if (!ReferenceEquals(last?.Nodes, view.Nodes))
+        if (!ReferenceEquals(last?.Nodes, view.Nodes) || HasOtherNearHosts(last, view))
         {
             _hosts = null;
             changed.UnionWith(_networks.Keys);
@@ -43,6 +43,9 @@ internal sealed class NameTables
 
         return changed;
     }
+
+    private bool HasOtherNearHosts(MeshView last, MeshView view) =>
+        _hosts is not null && !HostPaths.AreSame(last, view) && !_hosts.Near.SequenceEqual(HostLabels.NearIn(view));
 
     /// <summary>Containers that were only registered, or were removed without having run, do not change a network's names.</summary>
     private static bool HaveSameNames(NetworkView former, NetworkView now) =>
@@ -67,7 +70,7 @@ internal sealed class NameTables
             return null;
         }
 
-        _hosts ??= HostLabels.Of(_view);
+        _hosts ??= HostLabels.WithPaths(_view);
         if (!_networks.TryGetValue(network, out (NetworkView View, HostLabels Hosts, NetworkNames Names) known) || !HaveSameNames(known.View, view) || known.Hosts != _hosts)
         {
             _networks[network] = known = (view, _hosts, new(view, known.Names, _hosts));

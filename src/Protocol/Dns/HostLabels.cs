@@ -27,7 +27,19 @@ public sealed class HostLabels
 
     public NodeId Self { get; }
 
+    /// <summary>The hosts to which this one has a plain path. Set only by <see cref="WithPaths"/>.</summary>
+    public ImmutableSortedSet<NodeId> Near { get; private init; } = [];
+
     public static HostLabels Of(MeshView view) => new(view.Self, view.Nodes);
+
+    public static HostLabels WithPaths(MeshView view) => new(view.Self, view.Nodes) { Near = [.. NearIn(view)] };
+
+    /// <summary>The value of <see cref="Near"/> for a view, in ascending order.</summary>
+    public static IEnumerable<NodeId> NearIn(MeshView view)
+    {
+        HostPaths paths = new(view);
+        return view.Nodes.Keys.Where(host => host != view.Self && paths.IsPlain(view.Self, host));
+    }
 
     /// <summary>The host-qualified form of a name.</summary>
     public string Qualify(string name, NodeId host) => $"{name}.{_labels.GetValueOrDefault(host) ?? host.ToShortString()}";

@@ -84,6 +84,9 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     /// <summary>A cache. A race between threads may lose an entry.</summary>
     private ImmutableSortedDictionary<NodeId, NamedEndpoints> _byHost = ImmutableSortedDictionary<NodeId, NamedEndpoints>.Empty;
 
+    /// <summary>A cache of the last result of <see cref="Nearest"/>.</summary>
+    private Tier? _nearest;
+
     public ImmutableArray<EndpointView> Endpoints => endpoints;
 
     /// <summary>A single container is returned unless it has exited; of several, only the healthiest (libnetwork#2137).</summary>
@@ -115,10 +118,34 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
         return found;
     }
 
+    /// <summary>The first group with a healthy container: this host's, those on plain paths, or else all.</summary>
+    public NamedEndpoints Nearest(HostLabels hosts)
+    {
+        Tier? nearest = _nearest;
+        if (nearest is null || nearest.Hosts != hosts)
+        {
+            nearest = new(hosts, FindNearest(hosts));
+            _nearest = nearest;
+        }
+
+        return nearest.Endpoints;
+    }
+
     public NamedEndpoints With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
 
     /// <param name="endpoint">One of them.</param>
     public NamedEndpoints Without(EndpointView endpoint) => new(endpoints.RemoveAt(IndexOf(endpoint)));
+
+    private NamedEndpoints FindNearest(HostLabels hosts)
+    {
+        if (On(hosts.Self) is { HasHealthy: true } local)
+        {
+            return local;
+        }
+
+        NamedEndpoints near = new([.. endpoints.Where(endpoint => hosts.Near.Contains(endpoint.Owner))]);
+        return near.HasHealthy ? near : this;
+    }
 
     private NamedEndpoints Select(NodeId host) => new([.. endpoints.Where(endpoint => endpoint.Owner == host)]);
 
@@ -154,6 +181,8 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
 
         return low;
     }
+
+    private sealed record Tier(HostLabels Hosts, NamedEndpoints Endpoints);
 
     private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining, bool AreHealthy);
 }

@@ -50,7 +50,7 @@ public sealed class NameTable
         new(networks.Distinct()
             .Select(network => view.Networks.GetValueOrDefault(network))
             .OfType<NetworkView>()
-            .Select(network => new NetworkNames(network, hosts: HostLabels.Of(view))));
+            .Select(network => new NetworkNames(network, hosts: HostLabels.WithPaths(view))));
 
     public NameAnswer Find(in DnsQuestion question)
     {

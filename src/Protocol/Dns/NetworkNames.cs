@@ -9,7 +9,7 @@ public sealed class NetworkNames
     /// <summary>As in Swarm, <c>tasks.web</c> resolves to every container named <c>web</c>, whatever the endpoint mode.</summary>
     private const string AllOf = "tasks.";
 
-    /// <summary><c>nearest.web</c> resolves to this host's healthy containers named <c>web</c>, or to all if it has none.</summary>
+    /// <summary><c>nearest.web</c> resolves to <see cref="NamedEndpoints.Nearest"/> of <c>web</c>.</summary>
     private const string Nearest = "nearest.";
 
     private readonly NetworkView _view;
@@ -121,7 +121,7 @@ public sealed class NetworkNames
 
         if (name.Span.StartsWith(Nearest, StringComparison.Ordinal) && _index.Value[name[Nearest.Length..]] is { Addresses.IsEmpty: false } all)
         {
-            return all.On(_hosts.Self) is { HasHealthy: true } local ? local : all;
+            return all.Nearest(_hosts);
         }
 
         int dot = name.Span.LastIndexOf('.');

@@ -31,7 +31,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     public ImmutableArray<IPAddress> EntryHosts { get; init; } = [];
 
     /// <summary>
-    /// Prefers local containers, which saves a hop. Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
+    /// Prefers local containers, which saves a hop, and then those of hosts on plain paths.
+    /// Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
     /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
     /// reached at its own port or, if it is tunnelled, last of all on its containers' network, provided that this host exposes that.
     /// </summary>
@@ -49,7 +50,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || IsOpen(service, member.Host, view, paths))
                 .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
                 .GroupBy(member => (
-                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host), IsTunnelled: IsTunnelled(member, view, paths)))
+                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host), IsTunnelled: IsTunnelled(member, view, paths),
+                    IsFar: member.Host != view.Self && !paths.IsPlain(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
         IngressTarget[] here =

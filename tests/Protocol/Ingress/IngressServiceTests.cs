@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Tests.Dns;
 
@@ -65,6 +66,28 @@ public sealed class IngressServiceTests
         Assert.Equal("192.0.2.3:80 x1", Route([sick, other, third], Other));
         Assert.Equal("192.0.2.2:80 x1", Route([sick, other], Other));
         Assert.Equal("10.9.0.1:8080 x1", Route([sick]));
+    }
+
+    [Theory]
+    [InlineData(EndpointHealth.Healthy, false, 3u)]
+    [InlineData(EndpointHealth.Unhealthy, false, 2u)]
+    [InlineData(EndpointHealth.Healthy, true, 2u)]
+    public void Ingress_and_nearest_prefer_a_plain_path_while_its_container_can_serve(
+        EndpointHealth health, bool isDead, uint chosen)
+    {
+        EndpointView near = Member(3, "web3", 3, "web");
+        near = near with { Owner = Third, IsOnDeadHost = isDead, Record = near.Record with { Health = health } };
+        MeshView view = View(Member(2, "web2", 2, "web") with { Owner = Other }, near);
+        view = view with
+        {
+            Nodes = view.Nodes.SetItem(view.Self, view.Nodes[Third] with { Vtep = IPAddress.Parse("192.0.2.1") }),
+            Paths = view.Paths.Add(Other, new(Inbound.Translated)),
+        };
+
+        IngressTarget target = Assert.Single(Routes(view)[0].Targets);
+        Assert.Equal(new HostPaths(view).AddressesOf(new(chosen)).Source, target.Address);
+        NameAnswer answer = NameTable.Build(view, [new(1)]).Find(new("nearest.web", DnsType.A, DnsClass.Internet));
+        Assert.Equal(MeshViews.Unit($"10.0.0.{chosen}"), Assert.Single(answer.Addresses));
     }
 
     /// <summary>Another program may answer there.</summary>
