@@ -42,6 +42,7 @@ internal sealed class NameServer : INameServer
     private volatile string? _error;
     private volatile bool _isProbeLost;
     private volatile IPAddress? _bypass;
+    private bool _wasChecked;
     private bool _closed;
     private Task? _disposal;
 
@@ -197,7 +198,10 @@ internal sealed class NameServer : INameServer
             }
 
             _probe.Send();
-            if (_virtual.AreMissing())
+            // A service may have ended while no daemon ran, and a container may get its virtual IP's address later.
+            bool hasInherited = !_wasChecked && _virtual.FindInherited();
+            _wasChecked = true;
+            if (hasInherited || _virtual.AreMissing())
             {
                 _shared.Drifted?.Invoke(Path);
             }
@@ -297,6 +301,11 @@ internal sealed class NameServer : INameServer
     {
         _rules.Remove();
         RestoreResolverFile();
+        // A server that still has virtual IPs is only being replaced, and open connections need the rules meanwhile.
+        if (_resolver.Table.VirtualIps.IsEmpty)
+        {
+            _virtual.Remove();
+        }
     }
 
     /// <summary>

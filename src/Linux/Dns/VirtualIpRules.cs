@@ -31,23 +31,26 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     public bool AreEmpty => _installed is "";
 
     /// <summary>Whether something in the container has removed the rules.</summary>
-    public bool AreMissing()
+    public bool AreMissing() => _installed is { Length: > 0 } && SendCanary() == SocketError.Success;
+
+    /// <summary>Looks for an earlier server's rules, which the next <see cref="Apply"/> then replaces.</summary>
+    public bool FindInherited()
     {
-        if (_installed is not { Length: > 0 })
+        if (!AreEmpty || SendCanary() != SocketError.AccessDenied)
         {
             return false;
         }
 
-        try
+        _installed = null;
+        return true;
+    }
+
+    /// <summary>Removes the rules, also those of an earlier server.</summary>
+    public void Remove()
+    {
+        if (!AreEmpty || FindInherited())
         {
-            using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
-            socket.SendTo([0], s_canary);
-            return true;
-        }
-        catch (Exception failure) when (failure is SocketException or IOException)
-        {
-            // Dropped as it should be. If it could not be sent at all, the next check decides.
-            return false;
+            NftablesTable.Delete($"ip {Table}", sandbox);
         }
     }
 
@@ -86,6 +89,21 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
 
     private static IEnumerable<uint> Addresses(IEnumerable<byte[]> values) =>
         values.Where(value => value.Length == sizeof(uint)).Select(value => BinaryPrimitives.ReadUInt32BigEndian(value));
+
+    /// <returns>AccessDenied if a rule dropped the datagram. Any other error says nothing about the rules.</returns>
+    private SocketError SendCanary()
+    {
+        try
+        {
+            using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+            socket.SendTo([0], s_canary);
+            return SocketError.Success;
+        }
+        catch (Exception failure) when (failure is SocketException or IOException)
+        {
+            return (failure as SocketException)?.SocketErrorCode ?? SocketError.SocketError;
+        }
+    }
 
     private void Install(string rules, ImmutableArray<VirtualIp> addresses)
     {

@@ -88,10 +88,20 @@ public sealed class VirtualIpRulesTests : IDisposable
         Assert.Equal($"table ip {VirtualIpRules.Table}", _sandbox.Tables().Trim());
 
         INameServer next = await servers.StartAsync(place, TestTables.Demo(virtualIp: $"{Service}"), default);
-        await next.ApplyAsync([Address(First)]);
-        await next.ApplyAsync([]);
+        next.Publish(NameTable.Empty);
         await next.DisposeAsync();
         Assert.Equal("", _sandbox.Tables());
+    }
+
+    [PrivilegedFact]
+    public void An_earlier_daemons_rules_for_a_service_that_has_ended_are_found_and_removed()
+    {
+        Rules(First);
+        VirtualIpRules next = new(_sandbox.Namespace, _sandbox.Path);
+        Assert.True(next.FindInherited());
+        Assert.True(next.Apply([]).Succeeded);
+        Assert.Equal("", _sandbox.Tables());
+        Assert.False(next.FindInherited());
     }
 
     private VirtualIpRules Rules(params IPAddress[] containers)
