@@ -15,7 +15,7 @@ internal sealed class LocalPorts
 
     /// <summary>The names used in rules, in lower case, and the index that resolves them. The index is kept only while there are any.</summary>
     private ImmutableSortedSet<string> _named = [];
-    private NameIndex _names = NameIndex.Empty;
+    private NameIndex _names = NameIndex.ForPolicy;
 
     /// <summary>The local endpoints whose address and MAC are known.</summary>
     public ImmutableArray<OverlayLink> Links { get; private set; } = [];
@@ -46,7 +46,7 @@ internal sealed class LocalPorts
         [
             .. known.SelectMany(endpoint => endpoint.Record.Allow ?? []).Where(rule => rule.From.Length > 0).Select(rule => NameComparer.Fold(rule.From)),
         ];
-        _names = _named.IsEmpty ? NameIndex.Empty : _names.Next(network.Endpoints);
+        _names = _named.IsEmpty ? NameIndex.ForPolicy : _names.Next(network.Endpoints);
         NetworkPolicy policy = new(network, _names);
         Links =
         [
@@ -63,5 +63,6 @@ internal sealed class LocalPorts
     private bool Concerns(ItemChange<EndpointId, EndpointView> change) =>
         _locals.Contains(change.Key) || IsNamed(change.Old) || IsNamed(change.New);
 
-    private bool IsNamed(EndpointView? endpoint) => !_named.IsEmpty && endpoint is not null && NameIndex.NamesOf(endpoint).Any(_named.Contains);
+    private bool IsNamed(EndpointView? endpoint) =>
+        !_named.IsEmpty && endpoint is not null && NameIndex.PolicyNamesOf(endpoint).Any(_named.Contains);
 }

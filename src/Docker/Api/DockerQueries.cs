@@ -28,6 +28,7 @@ internal static class DockerQueries
         PortRange[] exposed = [.. filters["expose"].Select(Ports)];
         return container => !wantsOthers
             && (wantsUnready || container.IsReady)
+            && (all || !ComposeJob.IsJob(container.Labels))
             && filters.Match("id", prefix => container.Id.StartsWith(prefix, StringComparison.Ordinal))
             && filters.Match("status", container.State)
             && filters.Match("health", container.HealthStatus)

@@ -212,6 +212,12 @@ public enum EndpointKind : byte
 
     /// <summary>A WireGuard client, after <c>meshnet client add</c>. Docker does not know the endpoint.</summary>
     Client = 3,
+
+    /// <summary>
+    /// A container of <c>docker compose run</c>. Its aliases count in allow rules, but do not resolve to it.
+    /// Earlier versions take it for an ordinary container.
+    /// </summary>
+    Job = 4,
 }
 
 /// <summary>Docker's health of the container behind an endpoint.</summary>

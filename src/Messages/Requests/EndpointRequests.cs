@@ -57,6 +57,9 @@ public sealed record DescribeEndpoint(
 
     /// <inheritdoc cref="EndpointRecord.Labels"/>
     public ContainerLabels Labels { get; init; }
+
+    /// <inheritdoc cref="EndpointKind.Job"/>
+    public bool IsJob { get; init; }
 }
 
 /// <summary>All containers that run in the network stack of an endpoint's container. Answer: <see cref="Acknowledged"/>.</summary>
@@ -91,6 +94,9 @@ public sealed record AttachContainer(
 {
     /// <summary>Its health until <see cref="DescribeEndpoint"/> follows.</summary>
     public EndpointHealth Health { get; init; }
+
+    /// <inheritdoc cref="EndpointKind.Job"/>
+    public bool IsJob { get; init; }
 
     /// <inheritdoc cref="JoinEndpoint.IsNameGenerated"/>
     public bool IsNameGenerated { get; init; }

@@ -3,17 +3,27 @@ namespace MeshNet.Protocol.Dns;
 /// <summary>One network's endpoints by name and by address. Immutable, and built incrementally from an earlier index.</summary>
 public sealed class NameIndex
 {
-    public static readonly NameIndex Empty =
-        new(EndpointView.None, ImmutableSortedDictionary.Create<NameText, NamedEndpoints>(NameText.Order), new(endpoint => endpoint.Address));
+    public static readonly NameIndex Empty = EmptyBy(NamesOf);
+
+    /// <summary>An empty index by <see cref="PolicyNamesOf"/>.</summary>
+    public static readonly NameIndex ForPolicy = EmptyBy(PolicyNamesOf);
 
     private readonly SharedDictionary<EndpointId, EndpointView> _endpoints;
     private readonly ImmutableSortedDictionary<NameText, NamedEndpoints> _names;
     private readonly SharedDictionary<uint, EndpointView> _holders;
+    private readonly Func<EndpointView, IEnumerable<string>> _namesOf;
 
     private NameIndex(
         SharedDictionary<EndpointId, EndpointView> endpoints,
         ImmutableSortedDictionary<NameText, NamedEndpoints> names,
-        SharedDictionary<uint, EndpointView> holders) => (_endpoints, _names, _holders) = (endpoints, names, holders);
+        SharedDictionary<uint, EndpointView> holders,
+        Func<EndpointView, IEnumerable<string>> namesOf)
+    {
+        _endpoints = endpoints;
+        _names = names;
+        _holders = holders;
+        _namesOf = namesOf;
+    }
 
     /// <param name="name">In lower case.</param>
     public NamedEndpoints this[NameText name] => _names.GetValueOrDefault(name, NamedEndpoints.None);
@@ -25,11 +35,20 @@ public sealed class NameIndex
     {
         EndpointRecord record = endpoint.Record;
         IEnumerable<string> names = endpoint.NameLoses ? [] : [record.Name];
-        return names.Concat(record.Aliases).Append(EndpointRecord.ShortId(record.ContainerId)).Where(name => name.Length > 0);
+        return names.Concat(AliasesOf(record)).Append(EndpointRecord.ShortId(record.ContainerId))
+            .Where(name => name.Length > 0);
     }
 
     /// <summary>An endpoint's distinct names, in lower case.</summary>
     public static IEnumerable<string> NamesOf(EndpointView endpoint) => CalledBy(endpoint).Select(NameComparer.Fold).Distinct(StringComparer.Ordinal);
+
+    /// <summary>The aliases that resolve to an endpoint.</summary>
+    public static ImmutableArray<string> AliasesOf(EndpointRecord record) =>
+        record.Kind == EndpointKind.Job ? [] : record.Aliases;
+
+    /// <summary>The names that allow rules know it by. A job may connect wherever its service may.</summary>
+    public static IEnumerable<string> PolicyNamesOf(EndpointView endpoint) =>
+        NamesOf(endpoint).Union(endpoint.Record.Aliases.Select(NameComparer.Fold), StringComparer.Ordinal);
 
     /// <summary>The index for a new set of endpoints; cheapest for a later state of the same network.</summary>
     public NameIndex Next(SharedDictionary<EndpointId, EndpointView> endpoints)
@@ -38,12 +57,12 @@ public sealed class NameIndex
         SharedDictionary<uint, EndpointView> holders = _holders;
         foreach ((_, EndpointView? old, EndpointView? now) in endpoints.ChangesSince(_endpoints))
         {
-            foreach (string name in old is null ? [] : NamesOf(old))
+            foreach (string name in old is null ? [] : _namesOf(old))
             {
                 Put(names, name, names[name].Without(old!));
             }
 
-            foreach (string name in now is null ? [] : NamesOf(now))
+            foreach (string name in now is null ? [] : _namesOf(now))
             {
                 Put(names, name, names.GetValueOrDefault(name, NamedEndpoints.None).With(now!));
             }
@@ -59,8 +78,14 @@ public sealed class NameIndex
             }
         }
 
-        return new(endpoints, names.ToImmutable(), holders);
+        return new(endpoints, names.ToImmutable(), holders, _namesOf);
     }
+
+    private static NameIndex EmptyBy(Func<EndpointView, IEnumerable<string>> namesOf) => new(
+        EndpointView.None,
+        ImmutableSortedDictionary.Create<NameText, NamedEndpoints>(NameText.Order),
+        new(endpoint => endpoint.Address),
+        namesOf);
 
     private static void Put(ImmutableSortedDictionary<NameText, NamedEndpoints>.Builder names, string name, NamedEndpoints named)
     {

@@ -8,7 +8,7 @@ namespace MeshNet.Protocol.Endpoints;
 public static class ComposeNames
 {
     private const string ProjectLabel = "com.docker.compose.project";
-    private const string ServiceLabel = "com.docker.compose.service";
+    public const string ServiceLabel = "com.docker.compose.service";
     private const string Digits = "0123456789";
 
     /// <summary>False if the name alone rules it out, which saves asking the engine for the labels.</summary>

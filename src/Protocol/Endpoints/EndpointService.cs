@@ -94,7 +94,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         if (Find(asked.Endpoint) is { } endpoint)
         {
             EndpointRecord record = endpoint.Record;
-            EndpointKind kind = KindOf(endpoint.Network, asked.IsNameGenerated);
+            EndpointKind kind = asked.IsJob ? EndpointKind.Job : KindOf(endpoint.Network, asked.IsNameGenerated);
             ulong lamport = asked.Name == record.Name ? record.Lamport
                 : EndpointNames.TakeoverStamp(context, endpoint.Network, endpoint.Id, asked.Name, kind) ?? context.NextLamport();
             record = record with
@@ -207,7 +207,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             return;
         }
 
-        EndpointKind kind = KindOf(network.Id, asked.IsNameGenerated);
+        EndpointKind kind = asked.IsJob ? EndpointKind.Job : KindOf(network.Id, asked.IsNameGenerated);
         if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);

@@ -15,7 +15,7 @@ public sealed class NetworkPolicy
     public NetworkPolicy(NetworkView network, NameIndex? names = null)
     {
         _icc = network.Record.DriverOptions.Icc;
-        _names = new(() => (names ?? NameIndex.Empty).Next(network.Endpoints));
+        _names = new(() => (names ?? NameIndex.ForPolicy).Next(network.Endpoints));
     }
 
     /// <summary>An endpoint's sorted allow entries; null if it allows everything.</summary>

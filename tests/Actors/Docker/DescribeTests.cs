@@ -34,6 +34,28 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Theory]
+    [InlineData("False", "www", false, true)]
+    [InlineData("True", "cccccccccccc", true, false)]
+    [InlineData("True", "www", false, false)]
+    public void A_Compose_job_gets_no_ingress_or_proxy_labels_and_names_only_with_aliases_from_Docker(
+        string oneOff, string alias, bool isJob, bool isServed)
+    {
+        Start();
+        Inspectable(aliases: [alias]);
+        Engine.Details[Web] = Engine.Details[Web] with
+        {
+            Labels = Engine.Details[Web].Labels.Add("com.docker.compose.oneoff", oneOff)
+                .Add("meshnet.ingress", "80").Add("traefik.enable", "true"),
+        };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        DescribeEndpoint described = Assert.Single(Questions<DescribeEndpoint>());
+        Assert.Equal(isJob, described.IsJob);
+        Assert.NotEqual(isServed, described.Ingress.IsEmpty);
+        Assert.NotEqual(isServed, LabelSelection.Of(Engine.Details[Web].Labels, ["traefik."]).Replicated.IsEmpty);
+    }
+
+    [Theory]
     [InlineData(EngineEventKind.ContainerRenamed)]
     [InlineData(EngineEventKind.ContainerHealthChanged)]
     [InlineData(EngineEventKind.NetworkConnected)]

@@ -308,6 +308,7 @@ internal sealed class DescribeActor : WorkQueueActor
 
     private void Describe(EngineContainerDetails details)
     {
+        details = details with { Labels = ComposeJob.WithoutPorts(details.Labels) };
         ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
         (ImmutableArray<AllowRule> Rules, string? Problem)? allow =
             details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;

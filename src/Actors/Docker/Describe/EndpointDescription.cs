@@ -32,6 +32,7 @@ public static class EndpointDescription
             }
 
             DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), [.. endpoint.Aliases, .. services]);
+            described = described with { IsJob = ComposeJob.IsJobOn(container, endpoint) };
             if (!Agrees(view, network, described))
             {
                 yield return described;
@@ -45,6 +46,7 @@ public static class EndpointDescription
         foreach (EndpointId labelled in label.EndpointsOf(container.Id))
         {
             DescribeEndpoint described = Describe(labelled, [.. label.Aliases, container.Hostname]);
+            described = described with { IsJob = ComposeJob.IsJob(container.Labels) };
             foreach (NetworkView network in view.Networks.Values.Where(network => network.Endpoints.ContainsKey(labelled)))
             {
                 if (!Agrees(view, network.Id, described))
@@ -79,13 +81,16 @@ public static class EndpointDescription
             .Distinct(NameComparer.Instance),
     ];
 
+    private static EndpointKind KindOf(NetworkView network, DescribeEndpoint described) =>
+        described.IsJob ? EndpointKind.Job : EndpointNames.KindOf(network, described.IsNameGenerated);
+
     /// <summary>False for an endpoint that is not in the view yet, because the view may lag.</summary>
     private static bool Agrees(MeshView view, NetworkId network, DescribeEndpoint described) =>
         view.Networks.TryGetValue(network, out NetworkView? known)
             && known.Endpoints.TryGetValue(described.Endpoint, out EndpointView? endpoint)
             && endpoint.Record is var record
             && record.Name == described.Name
-            && record.Kind == EndpointNames.KindOf(known, described.IsNameGenerated)
+            && record.Kind == KindOf(known, described)
             && record.ContainerId == described.ContainerId
             && record.Labels == described.Labels
             && record.Health == described.Health

@@ -18,6 +18,7 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
     /// <summary>The largest are omitted first: the labels that disable a route or put authentication in front of it are short.</summary>
     public static LabelSelection Of(ImmutableSortedDictionary<string, string> labels, ImmutableArray<string> prefixes)
     {
+        labels = ComposeJob.ForProxies(labels);
         KeyValuePair<string, string>[] wanted =
             [.. labels.Where(label => prefixes.Any(prefix => label.Key.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))).OrderBy(SizeOf)];
         if (wanted.Length == 0)

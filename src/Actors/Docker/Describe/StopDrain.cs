@@ -72,6 +72,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
             mesh.Tell(new DescribeEndpoint(endpoint.Id, record.Name, id, record.Aliases, EndpointHealth.Stopping)
             {
                 IsNameGenerated = record.Kind == EndpointKind.Replica,
+                IsJob = record.Kind == EndpointKind.Job,
                 Ports = record.Ports,
                 Allow = record.Allow,
                 Ingress = record.Ingress,
@@ -128,7 +129,8 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         return network.Endpoints.Values.Any(other => other.Id != one.Id && (NamesOf(other).Any(names.Contains) || (!labels.IsEmpty && other.Record.Labels == labels)));
     }
 
-    private static IEnumerable<string> NamesOf(EndpointView endpoint) => endpoint.Record.Aliases.Append(endpoint.Name).Where(name => name.Length > 0);
+    private static IEnumerable<string> NamesOf(EndpointView endpoint) =>
+        NameIndex.AliasesOf(endpoint.Record).Append(endpoint.Name).Where(name => name.Length > 0);
 
     /// <summary>No signal has followed Docker's state write.</summary>
     public sealed record NoSignal(string Id);

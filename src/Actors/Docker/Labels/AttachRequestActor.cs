@@ -99,6 +99,7 @@ internal sealed class AttachRequestActor(
         index < Request.Macs.Length ? Request.Macs[index] : null)
     {
         IsNameGenerated = _container.IsNameGenerated,
+        IsJob = ComposeJob.IsJob(Request.Labels),
         Allow = Request.Allow,
         // A proxy must not see the container before its labels and health are known.
         Health = LabelSelection.Of(Request.Labels, options.LabelPrefixes).Replicated.IsEmpty ? EndpointHealth.None : EndpointHealth.Joining,

@@ -109,7 +109,7 @@ internal sealed class LabelReader(string networkMode, ImmutableSortedDictionary<
     /// <summary>Docker's notation: <c>8080:80</c>, <c>127.0.0.1:8080:80/udp</c>, or <c>80</c> for any free port of the host.</summary>
     private IEnumerable<EnginePort> Ports()
     {
-        string[] texts = labels.Items(EngineNames.PublishLabel);
+        string[] texts = ComposeJob.WithoutPorts(labels).Items(EngineNames.PublishLabel);
         if (texts.Length > PortsMax)
         {
             _problems.Add($"the label {EngineNames.PublishLabel} has {texts.Length} ports, of which the first {PortsMax} are published: use at most {PortsMax}");
