@@ -5,7 +5,7 @@ namespace MeshNet.Contracts;
 /// <param name="Networks">The names of the networks that it may reach.</param>
 /// <param name="PublicKey">In Base64, as <c>wg pubkey</c> prints it.</param>
 /// <param name="TtlSeconds">When its access ends; 0 for never.</param>
-/// <param name="Endpoint">The name or address, with an optional port, at which it reaches this host; empty for the advertised address.</param>
+/// <param name="Endpoint">The name or address, with an optional port, at which it reaches this host; empty for the advertised name or address.</param>
 public sealed record ClientRequest(string Name, ImmutableArray<string> Networks, string PublicKey, int TtlSeconds = 0, string Endpoint = "");
 
 /// <summary>The values of a new client's WireGuard configuration.</summary>
@@ -14,6 +14,9 @@ public sealed record ClientRequest(string Name, ImmutableArray<string> Networks,
 public sealed record ClientConfiguration(
     string Name, ImmutableArray<string> Addresses, ImmutableArray<string> Dns, int Mtu, string HostKey, string Endpoint, ImmutableArray<string> AllowedIPs)
 {
+    /// <summary>The DNS search domains, through which short names resolve.</summary>
+    public ImmutableArray<string> SearchDomains { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>The configuration file. Only <c>meshnet client add</c> fills it in, because the daemon never sees the private key.</summary>
     public string Text { get; init; } = "";
 }

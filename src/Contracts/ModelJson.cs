@@ -37,6 +37,7 @@ namespace MeshNet.Contracts;
 [JsonSerializable(typeof(NewInvitation))]
 [JsonSerializable(typeof(InvitationRow[]))]
 [JsonSerializable(typeof(Answer))]
+[JsonSerializable(typeof(RemovedNetwork))]
 [JsonSerializable(typeof(Failure))]
 public sealed partial class ModelJson : JsonSerializerContext
 {

@@ -26,6 +26,17 @@ public sealed record NetworkRow(string Id, string Name, string Subnet, uint Vni,
     public ImmutableSortedDictionary<string, string> AuxiliaryAddresses { get; init => field = value ?? s_none; } = s_none;
 }
 
+/// <summary>The result of <c>meshnet network rm</c>.</summary>
+/// <param name="Message">The network's name.</param>
+public sealed record RemovedNetwork(string Message)
+{
+    /// <summary>The WireGuard clients that lose this network and keep others.</summary>
+    public ImmutableArray<string> DetachedClients { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The WireGuard clients that are removed, because this was their only network.</summary>
+    public ImmutableArray<string> RemovedClients { get; init => field = value.IsDefault ? [] : value; } = [];
+}
+
 /// <summary>One line of <c>meshnet endpoint ls</c>.</summary>
 public sealed record EndpointRow(string Id, string Network, string Name, string Address, string Mac, string Node, string Container, string Health)
 {

@@ -41,13 +41,36 @@ internal sealed class ClientPlanner
         {
             byte resolver = alike.First().Record.Number;
             names[resolver] = new(alike.First().Endpoints.Select(own => _tables.Names(own.Network.Id)!)) { IsForClient = true };
-            planned.AddRange(alike.Select(client => new PlannedClient(client.Record, [.. LinksOf(client, links)], resolver)).Where(client => !client.Links.IsEmpty));
+            foreach (ClientView client in alike)
+            {
+                PlannedClient next = new(client.Record, [.. LinksOf(client, links)], resolver);
+                if (!next.Links.IsEmpty)
+                {
+                    planned.Add(next with { Former = [.. FormerOf(client, next, planned)] });
+                }
+            }
         }
 
         IEnumerable<IPAddress> denied = _networks.Values.SelectMany(network =>
             network.Others.Values.Union(network.View.Record.Parts.Select(part => part.Gateway)).Order().SelectMany(network.View.Record.AddressesOf));
         return (new([.. planned], [.. denied]), names);
     }
+
+    /// <summary>
+    /// A removed network's subnet may be in use again, and an address can be routed to only one place. IPv6 is set up
+    /// only for clients that still have it.
+    /// </summary>
+    private IEnumerable<FormerAddress> FormerOf(ClientView client, PlannedClient plan, List<PlannedClient> others) =>
+        from former in client.Endpoints[0].Endpoint.Record.FormerAddresses
+        where former.Address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork
+            || plan.Links.Any(link => link.Network.Ipv6 is not null)
+        where !IsInUse(former.Address) && !IsInUse(former.Gateway)
+        where !others.Any(other => other.Addresses.Contains(former.Address))
+        select former;
+
+    private bool IsInUse(IPAddress address) => _networks.Values.Any(network =>
+        network.View.Record.HolderOf(address) is { } holder
+        && network.View.Endpoints.Values.Any(endpoint => endpoint.Address == holder));
 
     private static IEnumerable<ClientLink> LinksOf(ClientView client, IReadOnlyDictionary<string, int> links) =>
         from own in client.Endpoints

@@ -53,7 +53,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private bool IsOnlyReferredToElsewhere(MeshView view) =>
         view.Bindings.TryGetValue(unbind.EngineNetworkId, out NetworkId id)
         && view.Networks.TryGetValue(id, out NetworkView? network)
-        && network.Endpoints.Values.All(endpoint => endpoint.IsClient)
+        && network.Endpoints.IsEmpty
         && !network.Uses.IsEmpty
         && !network.Uses.ContainsKey(view.Self);
 

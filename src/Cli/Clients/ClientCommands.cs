@@ -7,6 +7,9 @@ namespace MeshNet.Cli.Clients;
 /// <summary><c>meshnet client add|ls|rm</c>.</summary>
 public static class ClientCommands
 {
+    private const string ExpiryWarning = "meshnet: once this client has expired, a phone resolves no names at all "
+        + "until its tunnel is switched off. To avoid that, use --no-dns or delete the DNS line";
+
     public static Command Create(CliContext context, Func<ClientKeys> makeKeys) =>
         new("client", "Let laptops and phones reach containers over WireGuard")
         {
@@ -20,10 +23,20 @@ public static class ClientCommands
         Argument<string> name = new("name");
         Option<string[]> networks = new("--network") { Description = "A network that it may reach; repeatable", Required = true };
         Option<string> publicKey = new("--public-key") { Description = "A key made on the device; default: print a new private key" };
-        Option<string> ttl = new("--ttl") { Description = "Remove it after this time, such as 8h or 30d" };
+        Option<string> ttl = new("--ttl")
+        {
+            Description = "Remove it after this time, such as 8h or 30d. A phone then loses all DNS: see --no-dns",
+        };
+        Option<bool> noDns = new("--no-dns")
+        {
+            Description = "The device keeps its own DNS servers, and reaches containers only by address",
+        };
         Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT]" };
         Option<bool> qr = new("--qr") { Description = "Also print a QR code, on standard error" };
-        Command command = new("add", "Add a client to this host and print its configuration") { name, networks, publicKey, ttl, endpoint, qr, context.Json };
+        Command command = new("add", "Add a client to this host and print its configuration")
+        {
+            name, networks, publicKey, ttl, noDns, endpoint, qr, context.Json,
+        };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             ClientKeys? secret = parsed.GetValue(publicKey) is null ? makeKeys() : null;
@@ -41,11 +54,21 @@ public static class ClientCommands
             using DaemonClient daemon = context.Connect(parsed);
             ClientConfiguration added = await daemon.PostAsync(
                 ClientPaths.Local, request, RequestJson.Default.ClientRequest, ModelJson.Default.ClientConfiguration, cancellation).ConfigureAwait(false);
+            if (parsed.GetValue(noDns))
+            {
+                added = added with { Dns = [], SearchDomains = [] };
+            }
+
             added = added with { Text = ClientText.File(added, secret?.Private) };
             context.Show(parsed, added, ModelJson.Default.ClientConfiguration, output => Array.ForEach(added.Text.TrimEnd().Split('\n'), output.WriteLine));
             if (parsed.GetValue(qr))
             {
                 TerminalQrCode.Print(TerminalWriter.Unfiltered(parsed.InvocationConfiguration.Error), added.Text);
+            }
+
+            if (request.TtlSeconds > 0 && !added.Dns.IsEmpty)
+            {
+                parsed.InvocationConfiguration.Error.WriteLine(ExpiryWarning);
             }
         }));
         return command;

@@ -35,8 +35,7 @@ public static class ClientText
         [Interface]
         {(privateKey is null ? "# PrivateKey = the key that was made on the device" : $"PrivateKey = {privateKey}")}
         Address = {string.Join(", ", client.Addresses)}
-        DNS = {string.Join(", ", client.Dns)}
-        MTU = {client.Mtu}
+        {DnsLine(client)}MTU = {client.Mtu}
 
         [Peer]
         PublicKey = {client.HostKey}
@@ -45,4 +44,7 @@ public static class ClientText
         PersistentKeepalive = {KeepaliveSeconds}
 
         """);
+
+    private static string DnsLine(ClientConfiguration client) =>
+        client.Dns.IsEmpty ? "" : $"DNS = {string.Join(", ", client.Dns.AddRange(client.SearchDomains))}\n";
 }

@@ -119,15 +119,32 @@ public static class NetworkCommands
         return network.Id;
     }
 
+    /// <summary>Names the clients that were on a removed network.</summary>
+    private static void PrintLosses(TextWriter error, RemovedNetwork network)
+    {
+        foreach (string client in network.DetachedClients)
+        {
+            error.WriteLine($"meshnet: client {client} loses network {network.Message}, and keeps its other networks");
+        }
+
+        foreach (string client in network.RemovedClients)
+        {
+            error.WriteLine($"meshnet: client {client} is removed, because {network.Message} was its only network");
+        }
+    }
+
     private static Command Remove(CliContext context)
     {
         Argument<string> name = new("name");
-        Command command = new("rm", "Remove a network from all hosts; refused while it has endpoints") { name };
+        Command command = new("rm", "Remove a network from all hosts; refused while it is in use") { name };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"/meshnet/networks/{Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellation).ConfigureAwait(false);
-            parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+            string path = $"/meshnet/networks/{Uri.EscapeDataString(parsed.GetValue(name)!)}";
+            RemovedNetwork removed = await daemon.DeleteAsync(path, ModelJson.Default.RemovedNetwork, cancellation)
+                .ConfigureAwait(false);
+            parsed.InvocationConfiguration.Output.WriteLine(removed.Message);
+            PrintLosses(parsed.InvocationConfiguration.Error, removed);
         }));
         return command;
     }

@@ -32,7 +32,10 @@ public sealed class DaemonClient : IDisposable
         SendAsync(new HttpRequestMessage(HttpMethod.Post, path), ModelJson.Default.Answer, cancellation);
 
     public Task<Answer> DeleteAsync(string path, CancellationToken cancellation) =>
-        SendAsync(new HttpRequestMessage(HttpMethod.Delete, path), ModelJson.Default.Answer, cancellation);
+        DeleteAsync(path, ModelJson.Default.Answer, cancellation);
+
+    public Task<T> DeleteAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        SendAsync(new HttpRequestMessage(HttpMethod.Delete, path), type, cancellation);
 
     /// <summary>Opens a streaming response. The caller decides what its end means.</summary>
     public Task<Stream> OpenAsync(HttpRequestMessage request, CancellationToken cancellation) => ExplainedAsync(

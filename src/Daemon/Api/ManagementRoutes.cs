@@ -6,6 +6,7 @@ using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Messages;
+using MeshNet.Protocol.Networks;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -96,13 +97,17 @@ public static class ManagementRoutes
             (request, cancellation) => CreateAsync(control, request, cancellation))
             .Describe("Creates a network and returns its id");
         RequestDelegate remove = async context =>
-            await WriteAsync(context, await RemoveAsync(control, context).ConfigureAwait(false), ModelJson.Default.Answer).ConfigureAwait(false);
+        {
+            RemovedNetwork removed = await RemoveAsync(control, context).ConfigureAwait(false);
+            await WriteAsync(context, removed, ModelJson.Default.RemovedNetwork).ConfigureAwait(false);
+        };
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
         Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");
-        routes.MapDelete("/meshnet/networks/{name}", remove).Returns<Answer>().Describe("Deletes a network", s_network with { Description = "A network's name" });
+        routes.MapDelete("/meshnet/networks/{name}", remove).Returns<RemovedNetwork>()
+            .Describe("Deletes a network", s_network with { Description = "A network's name" });
     }
 
     /// <summary>The file is embedded, so it always matches this version.</summary>
@@ -128,10 +133,20 @@ public static class ManagementRoutes
         return [.. rows.Select(row => row with { AdmittedWith = credentials.GetValueOrDefault(row.Id) })];
     }
 
-    private static async Task<Answer> RemoveAsync(IMeshControl control, HttpContext context)
+    private static async Task<RemovedNetwork> RemoveAsync(IMeshControl control, HttpContext context)
     {
+        MeshView view = await control.AskAsync<MeshView>(GetMeshView.Instance, context.RequestAborted)
+            .ConfigureAwait(false);
+        NetworkId? network = view.Networks.Values.OpenByName(Name(context))?.Id;
+        ILookup<bool, string> byHasOthers = ClientView.All(view)
+            .Where(client => client.Endpoints.Any(own => own.Network.Id == network))
+            .ToLookup(client => client.Endpoints.Count(own => !own.Network.Closing) > 1, client => client.Name);
         await control.AskAsync<Acknowledged>(new CloseNetwork(Name(context)), context.RequestAborted).ConfigureAwait(false);
-        return new Answer(Name(context));
+        return new(Name(context))
+        {
+            DetachedClients = [.. byHasOthers[true]],
+            RemovedClients = [.. byHasOthers[false]],
+        };
     }
 
     private static async Task<string> CreateAsync(IMeshControl control, NetworkRequest request, CancellationToken cancellation)

@@ -112,7 +112,11 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
             client.Endpoints.Select(own => NetworkPlanner.Mtu(view, own.Network)).Append(ClientsPlan.Mtu).Min(),
             $"{hostKey}",
             endpoint,
-            [.. networks.SelectMany(network => network.Prefixes).Select(subnet => $"{subnet}")]);
+            [.. networks.SelectMany(network => network.Prefixes).Select(subnet => $"{subnet}")])
+        {
+            // One domain serves all networks: a name such as shop_default is no valid host name, and apps check that.
+            SearchDomains = [NameTable.Domain],
+        };
     }
 
     private static ClientRow Row(MeshView view, ClientView client, ClientTraffic? traffic) => new(
@@ -129,11 +133,16 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     private string EndpointOf(MeshView view, string given) =>
         given.Length > 0 ? ClientText.Endpoint(given, port)
             ?? throw ControlException.BadRequest($"'{given}' is not an endpoint: give a name or an address, and a port if it is not {port}, as in vpn.example.com:51820")
-        : new HostPaths(view).IsOpen(view.Self) && view.Nodes.TryGetValue(view.Self, out NodeRecord? self) ? $"{new IPEndPoint(self.Vtep, port)}"
+        : new HostPaths(view).IsOpen(view.Self) && view.Nodes.TryGetValue(view.Self, out NodeRecord? self)
+            ? AdvertisedEndpoint(self)
         : throw ControlException.Conflict(
             $"clients cannot connect to this host, which is behind NAT or a firewall: add the client on a host with a public address, "
             + $"or forward UDP port {port} to this host and give the public address with --endpoint",
             RefusalCode.WrongHost);
+
+    /// <summary>A DNS name keeps the client's configuration valid when the host's address changes.</summary>
+    private string AdvertisedEndpoint(NodeRecord self) =>
+        presence.Mesh().ExternalGiven is { } given ? $"{given}:{port}" : $"{new IPEndPoint(self.Vtep, port)}";
 
     private Task<MeshView> ViewAsync(CancellationToken cancellation) => presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
 

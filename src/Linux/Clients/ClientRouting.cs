@@ -71,14 +71,21 @@ internal sealed class ClientRouting(NetworkNamespace inside, RoutingNetlink netl
         Array.ForEach(withIpv6, InterfaceIpv6.Enable);
     }
 
+    private static IEnumerable<Route> RoutesOf(PlannedClient client, int device) =>
+    [
+        .. from address in client.Addresses
+           select new Route(TunnelEnd.Whole(address)) { LinkIndex = device, Table = RT_TABLE_MAIN },
+        .. from link in client.Links
+           from subnet in link.Network.Prefixes
+           select new Route(subnet) { LinkIndex = link.Index, Table = client.Record.Number },
+    ];
+
     private void EnsureRoutes(ClientsPlan plan, int device)
     {
         Route[] wanted =
         [
             .. from client in plan.Clients
-               from link in client.Links
-               from route in link.Addresses.Select(address => new Route(TunnelEnd.Whole(address)) { LinkIndex = device, Table = RT_TABLE_MAIN })
-                   .Concat(link.Network.Prefixes.Select(subnet => new Route(subnet) { LinkIndex = link.Index, Table = client.Record.Number }))
+               from route in RoutesOf(client, device)
                select route with { Metric = Metric, IsOurs = true },
         ];
         IReadOnlyList<Route> present = netlink.Routes.ListOwn();

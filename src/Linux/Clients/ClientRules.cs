@@ -18,17 +18,22 @@ internal static class ClientRules
     {
         (PlannedClient Client, ClientLink Link, IPAddress Address)[] all =
             [.. from client in plan.Clients from link in client.Links from address in link.Addresses select (client, link, address)];
-        string[] gateways = [.. all.Select(own => own.Link.Network).Where(network => network.HasIpv4).Select(network => Ipv4.ToText(network.Gateway)).Distinct()];
+        (PlannedClient Client, IPAddress Address)[] sources =
+            [.. from client in plan.Clients from address in client.Addresses select (client, address)];
+        string[] gateways = [.. plan.Clients.SelectMany(GatewaysOf).Where(IsIpv4).Distinct().Select(ip => $"{ip}")];
         IEnumerable<string> expiries = plan.Clients.Select(client => client.Record).Where(client => client.Expires is not null)
             .Select(client => string.Create(CultureInfo.InvariantCulture, $"meta mark {client.Number} meta time >= {client.Expires!.Value.ToUnixTimeSeconds()} drop"));
         string resolvers = string.Join(
-            ", ", all.Where(own => IsIpv4(own.Address)).Select(own => $"{own.Address} : {ClientGateway.ResolverAddress(own.Client.Resolver)}"));
-        string query = $"iifname {Tunnel} ip daddr {{ {string.Join(", ", gateways)} }} meta l4proto {{ tcp, udp }} th dport 53";
+            ", ",
+            sources.Where(own => IsIpv4(own.Address))
+                .Select(own => $"{own.Address} : {ClientGateway.ResolverAddress(own.Client.Resolver)}"));
+        string query = $"iifname {Tunnel} ip daddr {{ {string.Join(", ", gateways)} }} "
+            + "meta l4proto { tcp, udp } th dport 53";
         return $$"""
             chain prerouting {
                 type filter hook prerouting priority mangle; policy accept;
                 iifname != {{Tunnel}} icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
-                {{ByFamily(all, own => own.Address, own => $"{own.Address} : {own.Client.Record.Number}", (ip, map) => $"iifname {Tunnel} meta mark set {ip} saddr map {map}")}}
+                {{ByFamily(sources, own => own.Address, own => $"{own.Address} : {own.Client.Record.Number}", (ip, map) => $"iifname {Tunnel} meta mark set {ip} saddr map {map}")}}
                 {{ByFamily(all, own => own.Address, own => $"\"{own.Link.Name}\" . {own.Address} : {own.Client.Record.Number}",
                     (ip, map) => $"iifname != {Tunnel} meta mark set iifname . {ip} daddr map {map}")}}
                 meta mark 0 drop
@@ -41,6 +46,7 @@ internal static class ClientRules
             }
             chain forward {
                 type filter hook forward priority filter; policy accept;
+                iifname {{Tunnel}} oifname {{Tunnel}} drop
                 {{ByFamily(plan.Denied, address => address, address => $"{address}",
                     (ip, set) => $"iifname {Tunnel} {ip} daddr {set} drop\niifname != {Tunnel} {ip} saddr {set} drop")}}
             }
@@ -51,6 +57,10 @@ internal static class ClientRules
 
             """;
     }
+
+    private static IEnumerable<IPAddress> GatewaysOf(PlannedClient client) => client.Links
+        .SelectMany(link => link.Network.AddressesOf(link.Network.Gateway))
+        .Concat(client.Former.Select(former => former.Gateway));
 
     private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
 

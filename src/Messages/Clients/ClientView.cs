@@ -19,5 +19,9 @@ public sealed record ClientView(string Name, NodeId Host, ClientRecord Record, I
            select new ClientView(own.Key.Name, own.Key.Owner, own.Key.Client, [.. own]),
     ];
 
+    /// <summary>The names of a network's clients, sorted.</summary>
+    public static IEnumerable<string> NamesIn(NetworkView network) => network.Endpoints.Values
+        .Where(endpoint => endpoint.IsClient).Select(endpoint => endpoint.Name).Order(StringComparer.Ordinal);
+
     public RevokeClients Revocation => new([.. Endpoints.Select(own => (own.Network.Id, own.Endpoint.Id))]);
 }

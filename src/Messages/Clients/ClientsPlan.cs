@@ -16,9 +16,16 @@ public sealed record ClientsPlan(ImmutableArray<PlannedClient> Clients, Immutabl
 /// <param name="Resolver">Numbers its DNS server, which the clients with the same networks share.</param>
 public sealed record PlannedClient(ClientRecord Record, ImmutableArray<ClientLink> Links, byte Resolver)
 {
-    public IEnumerable<IPAddress> Addresses => Links.SelectMany(link => link.Addresses);
+    /// <summary>Its addresses in removed networks, unless something else has them now.</summary>
+    public ImmutableArray<FormerAddress> Former { get; init; } = [];
 
-    public bool Equals(PlannedClient? other) => other is not null && (Record, Resolver) == (other.Record, other.Resolver) && Links.SequenceEqual(other.Links);
+    /// <summary>The addresses that the device may send from.</summary>
+    public IEnumerable<IPAddress> Addresses =>
+        Links.SelectMany(link => link.Addresses).Concat(Former.Select(former => former.Address));
+
+    public bool Equals(PlannedClient? other) =>
+        other is not null && (Record, Resolver) == (other.Record, other.Resolver)
+        && Links.SequenceEqual(other.Links) && Former.SequenceEqual(other.Former);
 
     public override int GetHashCode() => Record.GetHashCode();
 }

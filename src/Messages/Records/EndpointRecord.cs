@@ -43,6 +43,9 @@ public sealed record EndpointRecord(
     /// <summary>Set for <see cref="EndpointKind.Client"/>; an earlier version relays it unread.</summary>
     public ClientRecord? Client { get; init; }
 
+    /// <summary>A client's addresses in networks that were removed; an earlier version relays them unread.</summary>
+    public ImmutableArray<FormerAddress> FormerAddresses { get; init; } = [];
+
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
     public static string ShortId(string containerId) => containerId[..Math.Min(ShortIdLength, containerId.Length)];
 
@@ -106,6 +109,7 @@ public sealed record EndpointRecord(
         {
             Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)),
             Client = reader.AtEnd ? null : ClientRecord.Read(ref reader),
+            FormerAddresses = FormerAddress.ReadAll(ref reader),
         };
     }
 
@@ -190,6 +194,7 @@ public sealed record EndpointRecord(
         {
             WriteIngress(writer, hasHosts: true);
             Client?.Write(writer);
+            FormerAddress.WriteAll(writer, FormerAddresses);
         }
     }
 

@@ -70,7 +70,18 @@ public sealed class ClientService(MeshContext context, EndpointService endpoints
 
         foreach (NetworkView closing in context.Table.Closing.Where(network => endpoints.HasAny(network.Id)))
         {
-            Array.ForEach([.. Own.Where(own => own.Network == closing.Id)], endpoints.End);
+            Array.ForEach([.. Own.Where(own => own.Network == closing.Id)], own => Detach(own, closing.Record));
+        }
+    }
+
+    private void Detach(OwnEndpoint lost, NetworkRecord network)
+    {
+        endpoints.End(lost);
+        ImmutableArray<FormerAddress> former =
+            [.. lost.Record.FormerAddresses, .. FormerAddress.In(network, lost.Record.Address)];
+        foreach (OwnEndpoint kept in Own.Where(own => own.Record.Client == lost.Record.Client).ToArray())
+        {
+            endpoints.Publish(kept with { Record = kept.Record with { FormerAddresses = former } });
         }
     }
 

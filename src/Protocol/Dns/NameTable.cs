@@ -161,6 +161,12 @@ public sealed class NameTable
             return place;
         }
 
+        // A client's search domain turns the short name web into web.meshnet.internal.
+        if (IsForClient && IsInDomain(name))
+        {
+            name = name[..^Suffix.Length];
+        }
+
         foreach (NetworkNames network in _networks)
         {
             if (!network.Find(name).IsEmpty)

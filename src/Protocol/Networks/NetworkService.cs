@@ -251,7 +251,7 @@ public sealed class NetworkService(
             return;
         }
 
-        string? refusal = TryClose(network);
+        string? refusal = TryClose(network, evictsClients: true);
         context.Outbox.Reply(request, refusal is null ? Acknowledged.Instance : new Refused(refusal, RefusalCode.InUse));
     }
 
@@ -392,9 +392,9 @@ public sealed class NetworkService(
     private void Publish(NetworkId id, NetworkRecord record) =>
         context.Journal.Put(RecordKey.Network(id), (record with { Lamport = context.NextLamport(), Traits = record.Traits & ~NetworkTraits.AnySubnet }).Encode());
 
-    private string? TryClose(NetworkView network)
+    private string? TryClose(NetworkView network, bool evictsClients = false)
     {
-        if (NetworkUsers.Refusal(context, network) is { } refusal)
+        if (NetworkUsers.Refusal(context, network, evictsClients) is { } refusal)
         {
             return refusal;
         }

@@ -6,7 +6,28 @@ internal static class NetworkUsers
     private const int NamedMax = 5;
 
     /// <summary>Null if nothing blocks it.</summary>
-    public static string? Refusal(MeshContext context, NetworkView network)
+    /// <param name="evictsClients">
+    /// WireGuard clients do not block it. Docker's removals must not set this: they are part of everyday commands, and
+    /// a client's key cannot be printed again.
+    /// </param>
+    public static string? Refusal(MeshContext context, NetworkView network, bool evictsClients = false) =>
+        RefusalForContainers(context, network) ?? (evictsClients ? null : RefusalForClients(network));
+
+    private static string? RefusalForClients(NetworkView network)
+    {
+        string[] clients = [.. ClientView.NamesIn(network)];
+        if (clients.Length == 0)
+        {
+            return null;
+        }
+
+        string name = network.Record.Name;
+        string more = clients.Length > NamedMax ? $" and {clients.Length - NamedMax} more" : "";
+        return $"network {name} has WireGuard clients ({string.Join(", ", clients.Take(NamedMax))}{more}). "
+            + $"To remove it and end their access to it, run 'meshnet network rm {ShellCommand.Word(name)}'";
+    }
+
+    private static string? RefusalForContainers(MeshContext context, NetworkView network)
     {
         string running = Running(context, network);
         // A network that lost its name takes no new containers: references to it move to the winner (R16).
@@ -24,10 +45,16 @@ internal static class NetworkUsers
     public static string RefusalToRedefine(MeshContext context, NetworkView network, ImmutableArray<string> differences)
     {
         string name = network.Record.Name;
-        IEnumerable<NodeId> owners = network.Endpoints.Values.Select(endpoint => endpoint.Owner).Union(network.Uses.Keys);
+        IEnumerable<NodeId> owners = network.Endpoints.Values.Where(endpoint => !endpoint.IsClient)
+            .Select(endpoint => endpoint.Owner).Union(network.Uses.Keys);
         string hosts = string.Join(", ", owners.Select(context.Table.NameOf).Order(StringComparer.Ordinal));
         string changed = $"network {name} cannot be changed ({string.Join("; ", differences.Take(NamedMax))})";
-        return Refusal(context, network) is { } users
+        if (RefusalForContainers(context, network) is null && RefusalForClients(network) is { } clients)
+        {
+            return $"{changed}, because the old {clients}, then repeat this command";
+        }
+
+        return RefusalForContainers(context, network) is { } users
             ? $"{changed} while its old definition is in use on {hosts}. Remove its containers there, as with 'docker compose down', then repeat this command. "
                 + $"If that definition is the right one, correct this host's. The old {users}"
             : $"{changed} until its old definition is removed: run 'meshnet network rm {ShellCommand.Word(name)}', then repeat this command";
@@ -51,7 +78,6 @@ internal static class NetworkUsers
             : null;
     }
 
-    /// <summary>Clients do not count: they lose their access with the network.</summary>
     private static string Running(MeshContext context, NetworkView network)
     {
         EndpointView[] users = [.. network.Endpoints.Values.Where(endpoint => !endpoint.IsClient)];

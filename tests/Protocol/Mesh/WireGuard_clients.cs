@@ -77,6 +77,35 @@ public sealed class WireGuard_clients
 
         Assert.Equal("admin", Assert.Single(Assert.Single(Clients(0)).Endpoints).Network.Record.Name);
         Assert.Single(_cluster.Machine(0).View.Networks);
+        FormerAddress former = Assert.Single(Clients(1)[0].Endpoints[0].Endpoint.Record.FormerAddresses);
+        Assert.Equal("172.31.0.2 172.31.0.1", $"{former.Address} {former.Gateway}");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_client_keeps_a_network_that_Docker_removes_on_any_host(int host)
+    {
+        _cluster.MakeNetwork(0, "shop", "172.29.0.0/24");
+        _cluster.Ask<Acknowledged>(1, Client("laptop", 1, "shop"));
+
+        Refuses(host, new UnbindNetwork($"engine-{host}-shop"), "has WireGuard clients (laptop)");
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Single(Clients(2));
+    }
+
+    [Theory]
+    [InlineData("db.meshnet.internal", NameAnswerKind.Addresses)]
+    [InlineData("tasks.db.meshnet.internal", NameAnswerKind.Addresses)]
+    [InlineData("nobody.meshnet.internal", NameAnswerKind.NoSuchName)]
+    public void A_short_name_resolves_with_the_search_domain(string name, NameAnswerKind expected)
+    {
+        _cluster.Ask<EndpointBound>(2, new AttachContainer("admin", new(1), "db", "container", [], null));
+        IEnumerable<NetworkView> networks = _cluster.Machine(2).View.Networks.Values;
+        NameTable table = new(networks.Select(network => new NetworkNames(network))) { IsForClient = true };
+
+        Assert.Equal(expected, table.Find(new(name, DnsType.A, DnsClass.Internet)).Kind);
     }
 
     [Fact]
