@@ -40,6 +40,13 @@ public sealed record InspectedContainer(
 /// <param name="Encrypted">Also true if the settings encrypt all networks, which the options do not show.</param>
 public sealed record InspectedMesh(uint Vni, string CreatedOn, string State, bool Encrypted)
 {
+    /// <summary>The virtual IPs that the label meshnet.vip asks for, by service.</summary>
+    public ImmutableSortedDictionary<string, string> VirtualIPs
+    {
+        get => field ?? ImmutableSortedDictionary<string, string>.Empty;
+        init;
+    }
+
     /// <summary>The hosts that have an address on the network. Each is also among the containers, as host.HOST.</summary>
     public ImmutableArray<string> ExposedOn { get; init => field = value.IsDefault ? [] : value; } = [];
 }

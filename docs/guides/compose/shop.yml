@@ -9,6 +9,8 @@ services:
       # Every host of the mesh answers on port 8000, whether it has such a container or not.
       meshnet.ingress: "8000:80/tcp"
       meshnet.allow: "tcp/80"
+      # The service gets an address of its own, which stays when containers come and go.
+      meshnet.vip: "true"
 
 networks:
   shop:
@@ -18,7 +20,3 @@ networks:
       icc: "false"
     ipam:
       driver: meshnet
-      config:
-        - subnet: 10.68.0.0/24
-          # The service's own address, which stays when containers come and go.
-          aux_addresses: {web: 10.68.0.200}

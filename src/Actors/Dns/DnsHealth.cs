@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Actors.Dns;
 
@@ -19,8 +20,16 @@ internal sealed class DnsHealth
             .ToLookup(pair => pair.endpoint, pair => pair.sandbox);
         return _own.All
             .SelectMany(own => ProblemsOf(own.Endpoint, byEndpoint[own.Endpoint.Id].FirstOrDefault(), !running.IsStale && running.ByEndpoint.ContainsKey(own.Endpoint.Id)))
+            .Concat(MissingVirtualIps())
             .DistinctBy(problem => problem.Key);
     }
+
+    private IEnumerable<Problem> MissingVirtualIps() =>
+        from own in _own.All.DistinctBy(one => one.Network.Id)
+        from service in VirtualIpService.Missing(own.Network, own.Endpoint.Owner)
+        let network = own.Network.Record.Name
+        let reason = own.Network.Record.HasIpv4 ? "this host cannot get a free address" : "the network has no IPv4"
+        select DnsProblems.VirtualIpMissing.Raise($"{service}.{network}", (service, network, reason));
 
     private static IEnumerable<Problem> ProblemsOf(EndpointView endpoint, Sandbox? sandbox, bool isRunning)
     {

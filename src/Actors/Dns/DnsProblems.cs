@@ -31,6 +31,17 @@ public static class DnsProblems
         Help = "The rules could not be installed in the container, usually because the kernel lacks a module. The daemon retries every few seconds.",
     };
 
+    public static readonly ProblemType<(string service, string network, string reason)> VirtualIpMissing = new(
+        "virtual-ip-missing",
+        Severity.Warning,
+        "service {service} has no virtual IP in network {network}: {reason}",
+        Remedy.Inspect("meshnet address-space {network}"))
+    {
+        Delay = s_delay,
+        Help = "The label `meshnet.vip` needs a free IPv4 address of the network. The daemon keeps trying, and "
+            + "meanwhile the name resolves to the containers' own addresses.",
+    };
+
     public static readonly ProblemType<(string action, string reason)> StateUnsaved = new(
         "dns-state-unsaved",
         Severity.Warning,

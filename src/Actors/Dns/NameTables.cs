@@ -49,7 +49,8 @@ internal sealed class NameTables
 
     /// <summary>Containers that were only registered, or were removed without having run, do not change a network's names.</summary>
     private static bool HaveSameNames(NetworkView former, NetworkView now) =>
-        ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints);
+        ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints)
+        && former.VirtualIps == now.VirtualIps;
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
     public NameTable Table(Sandbox sandbox, RunningContainers running)

@@ -27,6 +27,9 @@ public static class EngineNames
     /// <summary>The label for a container's services: DNS names that it shares with others, on all of its networks.</summary>
     public const string ServiceLabel = "meshnet.service";
 
+    /// <summary>The label that asks for a virtual IP: see <see cref="Labels.VirtualIpLabel"/>.</summary>
+    public const string VipLabel = "meshnet.vip";
+
     /// <summary>The label for a container's allow rules, on all of its networks: see <see cref="Protocol.Policy.AllowLabel"/>.</summary>
     public const string AllowLabel = "meshnet.allow";
 

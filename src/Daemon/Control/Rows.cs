@@ -189,6 +189,8 @@ public static class Rows
                 record.Labels,
                 new InspectedMesh(record.Vni, NameOf(view, network.Creator), State(network), network.IsEncrypted)
                 {
+                    VirtualIPs = network.VirtualIps.DistinctBy(vip => vip.Name).ToImmutableSortedDictionary(
+                        vip => vip.Name, vip => Ipv4.ToText(vip.Address), StringComparer.Ordinal),
                     ExposedOn = [.. network.Endpoints.Values.Where(endpoint => endpoint.IsHost).Select(endpoint => NameOf(view, endpoint.Owner)).Order(StringComparer.Ordinal)],
                 }),
         ];

@@ -21,7 +21,7 @@ public static class TraceSearch
         [
             .. from network in view.Networks.Values
                where !network.IsIpamOnly
-               from auxiliary in network.Record.Excluded
+               from auxiliary in network.NamedAddresses.DistinctBy(named => NameComparer.Fold(named.Name))
                where to == Ipv4.ToText(auxiliary.Address) || IsName(to, auxiliary.Name, network)
                select (network, auxiliary.Name, auxiliary.Address),
         ];

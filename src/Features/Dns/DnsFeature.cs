@@ -7,7 +7,12 @@ public static class DnsFeature
 {
     public static readonly Feature Names = new(
         host => DnsActor.Feature(host.NameServers, new SandboxFiles(Path.Combine(host.Settings.RunDirectory, "names"))),
-        new ProblemFeature("DNS and virtual IPs", [DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.StateUnsaved]))
+        new ProblemFeature(
+            "DNS and virtual IPs",
+            [
+                DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.VirtualIpMissing,
+                DnsProblems.StateUnsaved,
+            ]))
     {
         Question = new("the DNS service", parts => parts.Of<DnsActor>(), new GetDnsStatus()),
     };

@@ -20,6 +20,9 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
     /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>
     public ImmutableArray<uint> Fixed { get; init; } = [];
 
+    /// <summary>The names for which they want a virtual IP, sorted and in lower case. Since 0.4.0.</summary>
+    public ImmutableArray<string> VirtualIps { get; init; } = [];
+
     public static NetworkUse Of(IEnumerable<string> containers)
     {
         string[] names = [.. containers.Order(StringComparer.Ordinal).Take(NamesMax + 1)];
@@ -37,6 +40,11 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
             writer.UInt32(address);
         }
 
+        if (!VirtualIps.IsEmpty)
+        {
+            writer.Texts(VirtualIps);
+        }
+
         return writer.ToArray();
     }
 
@@ -50,11 +58,12 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
             addresses[index] = reader.UInt32();
         }
 
-        return use with { Fixed = [.. addresses] };
+        return use with { Fixed = [.. addresses], VirtualIps = reader.AtEnd ? [] : [.. reader.Texts()] };
     }
 
     public bool Equals(NetworkUse? other) =>
-        other is not null && More == other.More && Containers.SequenceEqual(other.Containers) && Fixed.SequenceEqual(other.Fixed);
+        other is not null && More == other.More && Containers.SequenceEqual(other.Containers) && Fixed.SequenceEqual(other.Fixed)
+        && VirtualIps.SequenceEqual(other.VirtualIps);
 
     public override int GetHashCode() => HashCode.Combine(Containers.Length, More);
 }

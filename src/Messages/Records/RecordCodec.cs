@@ -40,6 +40,7 @@ public static class RecordCodec
         RecordKind.RemovalSeen => RemovalSeen.Decode(value),
         RecordKind.AssertedOff => AssertedOff.Decode(value),
         RecordKind.NetworkUse => NetworkUse.Decode(value),
+        RecordKind.VirtualIp => VirtualIpRecord.Decode(value),
         RecordKind.Listening => ListeningRecord.Decode(value),
         _ => null,
     };

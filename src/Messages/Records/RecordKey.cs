@@ -47,6 +47,9 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static RecordKey ClientRevoked(NetworkId network, EndpointId endpoint) => new(RecordKind.ClientRevoked, network.Value, endpoint.Value);
 
+    public static RecordKey VirtualIp(NetworkId network, uint address) =>
+        new(RecordKind.VirtualIp, network.Value, address);
+
     public static RecordKey Block(SpaceId space, Block block) =>
         new(RecordKind.Block, space.Value, ((UInt128)block.Start << 8) | block.PrefixLength);
 
@@ -180,4 +183,7 @@ public enum RecordKind : byte
 
     /// <summary>Asks the host of a WireGuard client to delete one of its endpoints.</summary>
     ClientRevoked = 34,
+
+    /// <summary>An address that this node has set aside as a service's virtual IP.</summary>
+    VirtualIp = 40,
 }

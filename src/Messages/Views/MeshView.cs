@@ -79,6 +79,13 @@ public sealed record NetworkView(
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; init; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;
 
+    /// <summary>The virtual IPs that labels ask for, oldest first. The same instance until they change.</summary>
+    public ImmutableArray<VirtualIpRecord> VirtualIps { get; init; } = [];
+
+    /// <summary>The auxiliary addresses, then <see cref="VirtualIps"/>. DNS answers with a name's first.</summary>
+    public IEnumerable<(uint Address, string Name)> NamedAddresses =>
+        Record.Excluded.Concat(VirtualIps.Select(vip => (vip.Address, vip.Name)));
+
     /// <summary>The changes to a network's endpoints between two views. Null means a view without the network.</summary>
     public static IReadOnlyList<ItemChange<EndpointId, EndpointView>> EndpointChanges(NetworkView? former, NetworkView? now) =>
         ReferenceEquals(former?.Endpoints, now?.Endpoints) ? [] : (now?.Endpoints ?? EndpointView.None).ChangesSince(former?.Endpoints ?? EndpointView.None);

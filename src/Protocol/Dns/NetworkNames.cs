@@ -18,7 +18,7 @@ public sealed class NetworkNames
     private readonly NameIndex _former;
     private readonly Lazy<NameIndex> _index;
 
-    /// <summary>Auxiliary addresses by their names in lower case.</summary>
+    /// <summary>The auxiliary address or virtual IP that each name resolves to, by name in lower case.</summary>
     private readonly ImmutableSortedDictionary<NameText, Auxiliary> _auxiliary;
 
     // Caches of computed answers: one per address, and the latest per name. A race between threads may lose an entry.
@@ -35,7 +35,7 @@ public sealed class NetworkNames
         _answersOne = view.Record.DriverOptions.EndpointMode == EndpointMode.One;
         _former = known;
         _index = new(() => known.Next(view.Endpoints));
-        _auxiliary = view.Record.Excluded.DistinctBy(excluded => NameComparer.Fold(excluded.Name))
+        _auxiliary = view.NamedAddresses.DistinctBy(excluded => NameComparer.Fold(excluded.Name))
             .ToImmutableSortedDictionary(excluded => (NameText)NameComparer.Fold(excluded.Name), excluded => new Auxiliary(excluded.Address), NameText.Order);
     }
 
@@ -62,17 +62,24 @@ public sealed class NetworkNames
     /// <summary>Whether the name is that of a container or an alias, with or without <c>tasks.</c> before it.</summary>
     public bool HasPlain(NameText name) => !SelectPlain(name).Addresses.IsEmpty;
 
-    /// <summary>VIPs: auxiliary addresses whose name is also a container name or alias, sorted by address.</summary>
+    /// <summary>
+    /// VIPs: named addresses whose name is also a container name or alias, sorted by address. A name that got one on
+    /// each side of a partition keeps both, because clients may have cached either.
+    /// </summary>
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
-        .. _auxiliary.Select(auxiliary => new VirtualIp(auxiliary.Value.Address, _index.Value[auxiliary.Key].Addresses))
-            .Where(address => !address.Containers.IsEmpty).OrderBy(address => address.Address),
+        .. from named in _view.NamedAddresses.DistinctBy(one => one.Address)
+           let containers = _index.Value[NameComparer.Fold(named.Name)].Addresses
+           where !containers.IsEmpty && IsVacant(named.Address)
+           orderby named.Address
+           select new VirtualIp(named.Address, containers),
     ];
 
     /// <summary>The A answer for a name that <see cref="Find"/> finds.</summary>
     public NameAnswer Answer(NameText name) =>
         !Record.HasIpv4 ? NameAnswer.NoData
-        : _auxiliary.TryGetValue(name, out Auxiliary? auxiliary) && IsContainers(name) ? auxiliary.Answer
+        : _auxiliary.TryGetValue(name, out Auxiliary? auxiliary) && IsContainers(name) && IsVacant(auxiliary.Address)
+            ? auxiliary.Answer
         : OfContainers(name);
 
     /// <summary>The AAAA answer. VIPs are IPv4 only, so this returns the containers' own addresses.</summary>
@@ -108,6 +115,9 @@ public sealed class NetworkNames
 
     /// <summary>Whether the name is exactly that of a container or an alias.</summary>
     public bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
+
+    /// <summary>A container always keeps its packets, even after a host's store was rolled back (R9).</summary>
+    private bool IsVacant(uint address) => Holds(address) && _index.Value.HolderOf(address) is null;
 
     private NamedEndpoints SelectPlain(NameText name) =>
         !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]] : _index.Value[name];

@@ -160,6 +160,7 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         }
 
         Visit(context.Journal.Log, orphaned.ExceptClaimed, (_, _) => { });
+        context.Table.VirtualIpClaims.ToList().ForEach(orphaned.ExceptClaimed);
         return orphaned;
     }
 

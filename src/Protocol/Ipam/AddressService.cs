@@ -250,6 +250,12 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             return;
         }
 
+        if (context.Table.SetAside(id).FirstOrDefault(vip => vip.Address == address) is { } service)
+        {
+            done(null, $"address {Text(id, address)} is the virtual IP of {service.Name}: choose another");
+            return;
+        }
+
         bool ours = context.Ledger.Space(SpaceId.Of(id)).Covering(Block.Single(address)) is not null;
         if (allocator.IsVacant(address))
         {

@@ -29,6 +29,12 @@ internal sealed class Exhaustion(MeshContext context)
             parts.Add($"{auxiliary} reserved by --aux-address");
         }
 
+        int virtualIps = context.Table.SetAside(id).Count();
+        if (virtualIps > 0)
+        {
+            parts.Add($"{virtualIps} reserved by meshnet.vip");
+        }
+
         parts.AddRange(Elsewhere(id, known));
         ulong addresses = allocator.Ranges.Aggregate((ulong)auxiliary, (sum, range) => sum + range.Size - (ulong)allocator.Special.Count(range.Contains));
         return $"of its {addresses} addresses, {string.Join(", ", parts)}";

@@ -10,22 +10,23 @@ internal static class AddressUseReporter
         return
         [
             .. context.Table.Networks.Where(network => !network.Closing && !network.NameLoses && context.Table.SubnetWinner(network.Id) is null)
-                .Select(network => Count(network, context.Self, [.. released[network.Id]])),
+                .Select(network => Count(network, context, [.. released[network.Id]])),
         ];
     }
 
-    private static AddressUse Count(NetworkView network, NodeId self, SortedSet<uint> recentlyReleased)
+    private static AddressUse Count(NetworkView network, MeshContext context, SortedSet<uint> recentlyReleased)
     {
         NetworkRecord record = network.Record;
         SortedSet<uint> used = [.. network.Endpoints.Values.Select(endpoint => endpoint.Address)];
         recentlyReleased.ExceptWith(used);
         // No container gets these.
         SortedSet<uint> taken = [.. record.Parts.SelectMany(part => part.Reserved), .. record.Excluded.Select(excluded => excluded.Address)];
+        taken.UnionWith(context.Table.SetAside(network.Id).Select(vip => vip.Address));
         taken.UnionWith(used);
         taken.UnionWith(recentlyReleased);
         return new(
             network.IsIpamOnly ? record.Subnet.ToString() : record.Name,
-            network.Endpoints.Values.Count(endpoint => endpoint.Owner == self),
+            network.Endpoints.Values.Count(endpoint => endpoint.Owner == context.Self),
             used.Count,
             recentlyReleased.Count,
             record.Parts.Sum(part => (long)part.Open.Size - taken.Count(part.Open.Contains)));

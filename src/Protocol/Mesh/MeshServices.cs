@@ -25,6 +25,7 @@ internal sealed class MeshServices
         Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption);
         IpamOnlyNetworks = new IpamOnlyNetworks(context, Pools, Networks, Subnets);
         Addresses = new AddressService(context, Pools, Networks);
+        VirtualIps = new VirtualIpService(context, Addresses);
         Ipv6Addresses = new Ipv6Addresses(context, Networks);
         Endpoints = new EndpointService(context, Networks, Addresses);
         Exposures = new ExposeService(context, Endpoints, Addresses);
@@ -50,6 +51,8 @@ internal sealed class MeshServices
     public IpamOnlyNetworks IpamOnlyNetworks { get; }
 
     public AddressService Addresses { get; }
+
+    public VirtualIpService VirtualIps { get; }
 
     public Ipv6Addresses Ipv6Addresses { get; }
 

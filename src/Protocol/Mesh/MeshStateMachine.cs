@@ -25,6 +25,7 @@ public sealed class MeshStateMachine
     private readonly KeyService _keys;
     private readonly IpamOnlyNetworks _ipamOnly;
     private readonly ClientService _clients;
+    private readonly VirtualIpService _virtualIps;
     private readonly ClosingService _closing;
     private readonly LeaveService _leaving;
     private readonly SharePrefetcher _shares;
@@ -78,6 +79,7 @@ public sealed class MeshStateMachine
         _views = new ViewBuilder(_context, services.Networks, _keys, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), HasLockout);
         _requests = new RequestRouter(_context, services, _echo, _views, () => IsAwaitingEcho);
         _clients = services.Clients;
+        _virtualIps = services.VirtualIps;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
         _shares = new SharePrefetcher(_context);
@@ -420,6 +422,7 @@ public sealed class MeshStateMachine
             _leaving.Advance();
         }
 
+        _virtualIps.Advance(Quarantine is null && !_leaving.IsLeaving && !IsJoining && !IsAwaitingEcho);
         _context.Acknowledgements.Advance(_context.Now);
     }
 

@@ -163,7 +163,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case AddClient client: services.Clients.Add(request, client); break;
             case RevokeClients clients: services.Clients.Revoke(request, clients); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
-            case ReportNetworkUses report: services.Networks.Report(request, report); break;
+            case ReportNetworkUses report: Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;
             case RemoveNodes removal: services.Epochs.Request(request, removal, services.Keys.Tokens); break;
             case RotateKey rotation: services.Keys.Request(request, rotation); break;
@@ -182,6 +182,12 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     {
         context.Journal.Put(key, record);
         context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    private void Report(long request, ReportNetworkUses report)
+    {
+        services.Networks.Report(request, report);
+        services.VirtualIps.NoteUses();
     }
 
     private void Reconcile(long request, ReconcileEngine listing)

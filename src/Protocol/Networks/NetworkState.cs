@@ -21,6 +21,12 @@ internal sealed class NetworkState(NetworkId id)
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; set; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;
 
+    /// <summary>All records of virtual IPs, also those that are unused or retired.</summary>
+    public SortedDictionary<(RecordKey Key, NodeId Owner), VirtualIpRecord> SetAside { get; } = [];
+
+    /// <inheritdoc cref="NetworkView.VirtualIps"/>
+    public ImmutableArray<VirtualIpRecord> VirtualIps { get; private set; } = [];
+
     /// <summary>The order in which this node first saw the network.</summary>
     public ulong Heard { get; init; }
 
@@ -48,7 +54,20 @@ internal sealed class NetworkState(NetworkId id)
         Elect();
     }
 
-    public bool IsEmpty => _records.Count == 0 && Closings.Count == 0 && Endpoints.All.IsEmpty && Uses.IsEmpty && Listening.IsEmpty;
+    public bool IsEmpty => _records.Count == 0 && Closings.Count == 0 && Endpoints.All.IsEmpty && Uses.IsEmpty && Listening.IsEmpty
+        && SetAside.Count == 0;
+
+    /// <summary>Call after a change of <see cref="SetAside"/> or <see cref="Uses"/>.</summary>
+    public void SelectVirtualIps()
+    {
+        HashSet<string> wanted = SetAside.Count == 0 ? [] : [.. Uses.Values.SelectMany(use => use.VirtualIps)];
+        ImmutableArray<VirtualIpRecord> used =
+            [.. SetAside.Values.Where(vip => !vip.IsRetired && wanted.Contains(vip.Name)).OrderBy(vip => vip.Lamport)];
+        if (!used.SequenceEqual(VirtualIps))
+        {
+            VirtualIps = used;
+        }
+    }
 
     /// <summary>Whether this network wins a name or subnet conflict (R16). Containers move to the winner, so an encrypted network never loses to an unencrypted one.</summary>
     public bool Precedes(NetworkState other) => IsEncrypted == other.IsEncrypted ? Stamp < other.Stamp : IsEncrypted;

@@ -171,6 +171,16 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>The endpoints of a network, also by what they claim.</summary>
     public EndpointTable Endpoints(NetworkId network) => _states.TryGetValue(network, out NetworkState? state) ? state.Endpoints : new();
 
+    /// <inheritdoc cref="NetworkState.SetAside"/>
+    public IEnumerable<VirtualIpRecord> SetAside(NetworkId network) =>
+        _states.GetValueOrDefault(network)?.SetAside.Values ?? Enumerable.Empty<VirtualIpRecord>();
+
+    /// <summary>A removed host's stale grant may cover a virtual IP, which its successor must not inherit.</summary>
+    public IEnumerable<BlockClaim> VirtualIpClaims =>
+        from state in _states.Values
+        from vip in state.SetAside.Values
+        select new BlockClaim(SpaceId.Of(state.Id), Block.Single(vip.Address), vip.BlockVersion);
+
     public IEnumerable<NodeId> DrainedAt(NetworkId network) =>
         _states.TryGetValue(network, out NetworkState? state) ? state.Closings.Where(pair => pair.Value).Select(pair => pair.Key) : [];
 
@@ -225,6 +235,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 break;
             case RecordKind.NetworkUse:
                 ApplyUse(change);
+                break;
+            case RecordKind.VirtualIp:
+                ApplyVirtualIp(change);
                 break;
             case RecordKind.Listening:
                 ApplyListening(change);
@@ -312,6 +325,22 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     {
         NetworkState state = State(change.Key.NetworkId);
         state.Uses = change.New is null ? state.Uses.Remove(change.Owner) : state.Uses.SetItem(change.Owner, NetworkUse.Decode(change.New));
+        state.SelectVirtualIps();
+        Mark(state.Id);
+    }
+
+    private void ApplyVirtualIp(RecordChange change)
+    {
+        NetworkState state = State(change.Key.NetworkId);
+        state.SetAside.Remove((change.Key, change.Owner));
+        if (change.New is not null)
+        {
+            VirtualIpRecord record = VirtualIpRecord.Decode(change.New);
+            state.SetAside.Add((change.Key, change.Owner), record);
+            Lamport = Math.Max(Lamport, record.Lamport);
+        }
+
+        state.SelectVirtualIps();
         Mark(state.Id);
     }
 
@@ -387,6 +416,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             NetworkView view = new(id, state.Record, state.Creator, state.Closing, state.NameLoses, state.Endpoints.All)
             {
                 Uses = state.Uses,
+                VirtualIps = state.VirtualIps,
                 Listening = state.Listening,
             };
             if (view != _views.GetValueOrDefault(id))

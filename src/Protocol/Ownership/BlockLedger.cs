@@ -37,6 +37,14 @@ public sealed class BlockLedger(MeshSettings settings, Journal journal, ReplicaS
     /// <summary>Gives a part of one of our blocks to another node: split, tombstone of the whole, grant, in one commit (R2, R3).</summary>
     public void Grant(SpaceId space, Block part, NodeId recipient, ulong askId)
     {
+        GrantRecord grant = new(space, part, GiveUp(space, part), askId);
+        journal.Put(RecordKey.Grant(recipient, NextGrant(recipient)), grant.Encode());
+    }
+
+    /// <summary>Cuts a part out of one of our blocks. The caller records in the same commit where it went.</summary>
+    /// <returns>The part's version.</returns>
+    public ulong GiveUp(SpaceId space, Block part)
+    {
         FreeSpace free = Space(space);
         Block whole = free.Covering(part) ?? throw new InvalidOperationException($"{part} of {space} is not in one block of ours");
         ulong version = free.Owned[whole] + 1;
@@ -48,7 +56,7 @@ public sealed class BlockLedger(MeshSettings settings, Journal journal, ReplicaS
             rest = toward;
         }
 
-        journal.Put(RecordKey.Grant(recipient, NextGrant(recipient)), new GrantRecord(space, part, version, askId).Encode());
+        return version;
     }
 
     /// <summary>The grant that already answers this ask, if it was made.</summary>
@@ -87,7 +95,7 @@ public sealed class BlockLedger(MeshSettings settings, Journal journal, ReplicaS
         return taken;
     }
 
-    /// <summary>Takes a block that nobody else can own any more: a removed node's (R20).</summary>
+    /// <summary>Takes a block that nobody else can own: a removed node's (R20), or our retired virtual IP.</summary>
     public void Inherit(SpaceId space, Block block, ulong version)
     {
         Put(space, block, version);

@@ -83,7 +83,14 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.Epoch, Samples.Epoch.Encode(), bytes => EpochRecord.Decode(bytes).Encode()),
         new(RecordKind.RemovalSeen, new RemovalSeen(new LogVersion(3, 4), [Claim], [Claim, Claim]).Encode(), bytes => RemovalSeen.Decode(bytes).Encode()),
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),
-        new(RecordKind.NetworkUse, new NetworkUse(["web", "db"], More: true).Encode(), bytes => NetworkUse.Decode(bytes).Encode()),
+        new(
+            RecordKind.NetworkUse,
+            new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }.Encode(),
+            bytes => NetworkUse.Decode(bytes).Encode()),
+        new(
+            RecordKind.VirtualIp,
+            new VirtualIpRecord("web", 0x0A000009, 7, 3, IsRetired: true).Encode(),
+            bytes => VirtualIpRecord.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Admission,

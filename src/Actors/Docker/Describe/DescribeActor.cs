@@ -346,6 +346,7 @@ internal sealed class DescribeActor : WorkQueueActor
         }
 
         // Reported even if nothing changed: a wholly invalid label gives the same description as no label.
+        ReportProblem(details, EngineNames.VipLabel, VirtualIpLabel.Read(details.Labels).Error);
         ReportProblem(details, EngineNames.IngressLabel, ingress?.Problem);
         if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
         {

@@ -23,7 +23,7 @@ public static class EndpointDescription
     {
         // The container is already running, so omit oversized names rather than reject the whole description.
         string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
-        string[] services = container.Labels.Items(EngineNames.ServiceLabel);
+        string[] services = container.Labels.Services();
         foreach (EngineEndpoint endpoint in container.Endpoints)
         {
             if (endpoint.EndpointId.Length == 0 || !view.Bindings.TryGetValue(endpoint.NetworkId, out NetworkId network))

@@ -19,6 +19,7 @@ public static class LabelNames
         (EngineNames.AliasesLabel, "www,shop", $"The same as `{EngineNames.AliasLabel}`."),
         (EngineNames.PublishLabel, "8080:80/tcp,127.0.0.1:53:53/udp,80", "Published ports as for `-p`, without ranges. A lone port gets a free host port."),
         (EngineNames.ServiceLabel, "web", "The services that the container belongs to, on all of its networks."),
+        (EngineNames.VipLabel, "true", "A virtual IP for the container's services (`true`), or for the named ones."),
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
         (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
             + "forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
@@ -27,7 +28,8 @@ public static class LabelNames
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
-    public static bool IsForJoining(string label) => IsOurs(label) && label is not (EngineNames.ServiceLabel or EngineNames.AllowLabel or EngineNames.IngressLabel);
+    public static bool IsForJoining(string label) => IsOurs(label) && label is not (
+        EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel);
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);
 
@@ -36,6 +38,10 @@ public static class LabelNames
         labels.GetValueOrDefault(label, "").Split(
             // A network's name may contain a blank, and "8080: 80" is not two ports.
             label is EngineNames.NetworkLabel or EngineNames.PublishLabel ? [','] : s_separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>The services that a container's labels make it a member of.</summary>
+    public static string[] Services(this ImmutableSortedDictionary<string, string> labels) =>
+        [.. labels.Items(EngineNames.ServiceLabel).Union(VirtualIpLabel.Read(labels).Names, NameComparer.Instance)];
 
     /// <summary>The closest known label.</summary>
     public static string Nearest(string label) => All.MinBy(known => Spelling.Distance(label, known.Name)).Name;

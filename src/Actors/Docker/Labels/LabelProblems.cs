@@ -27,7 +27,8 @@ public static class LabelProblems
     public static readonly ProblemType<(string container, string label, string reason)> EntryIgnored = new(
         "label-entry-ignored", Severity.Notice, "container {container}: the label {label} {reason} (recreate it with another label)", Remedy.Fix("docker rm -f {container}"))
     {
-        Help = "An entry of `meshnet.allow` or `meshnet.ingress` is invalid and has no effect. Remove the container and create it again.",
+        Help = "An entry of `meshnet.allow`, `meshnet.ingress` or `meshnet.vip` is invalid and has no effect. "
+            + "Remove the container and create it again.",
     };
 
     public static readonly ProblemType<string> IngressWithoutNetwork = new(

@@ -25,7 +25,7 @@ internal sealed class LabelReader(string networkMode, ImmutableSortedDictionary<
         ImmutableArray<string> networks = [.. labels.Items(EngineNames.NetworkLabel).Distinct(NameComparer.Instance)];
         ImmutableArray<string> aliases =
         [
-            .. labels.Items(EngineNames.AliasLabel), .. labels.Items(EngineNames.AliasesLabel), .. labels.Items(EngineNames.ServiceLabel),
+            .. labels.Items(EngineNames.AliasLabel), .. labels.Items(EngineNames.AliasesLabel), .. labels.Services(),
         ];
         ResolveNameConflicts();
         ResolveNetworkConflicts(networks);

@@ -28,17 +28,19 @@ public sealed class NetworkReferences
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
     public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(IEnumerable<EngineContainer> containers)
     {
-        SortedDictionary<NetworkId, (SortedSet<string> Names, SortedSet<uint> Fixed)> uses = [];
+        SortedDictionary<NetworkId, Users> uses = [];
         foreach (EngineContainer container in containers)
         {
             foreach ((NetworkId network, uint? address) in NetworksOf(container))
             {
-                if (!uses.TryGetValue(network, out (SortedSet<string> Names, SortedSet<uint> Fixed) use))
+                if (!uses.TryGetValue(network, out Users? use))
                 {
-                    uses.Add(network, use = (new(StringComparer.Ordinal), []));
+                    use = new(new(StringComparer.Ordinal), [], new(StringComparer.Ordinal));
+                    uses.Add(network, use);
                 }
 
                 use.Names.Add(container.Name);
+                use.VirtualIps.UnionWith(VirtualIpLabel.Read(container.Labels).Names);
                 if (address is { } wanted)
                 {
                     use.Fixed.Add(wanted);
@@ -46,8 +48,11 @@ public sealed class NetworkReferences
             }
         }
 
-        return uses.ToImmutableSortedDictionary(
-            pair => pair.Key, pair => NetworkUse.Of(pair.Value.Names) with { Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)] });
+        return uses.ToImmutableSortedDictionary(pair => pair.Key, pair => NetworkUse.Of(pair.Value.Names) with
+        {
+            Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)],
+            VirtualIps = [.. pair.Value.VirtualIps],
+        });
     }
 
     /// <summary>The references that would fail at the next start because their network was recreated under another id, each with the replacement network.</summary>
@@ -111,4 +116,6 @@ public sealed class NetworkReferences
     }
 
     private NetworkId? OpenByName(string name) => _view.Networks.Values.OpenByName(name)?.Id;
+
+    private sealed record Users(SortedSet<string> Names, SortedSet<uint> Fixed, SortedSet<string> VirtualIps);
 }
