@@ -240,6 +240,13 @@ internal sealed class FakeControl
             GetAddressSpace => new AddressSpaceReport("demo", new(0x0A320000, 24), [new(new(0x0A320000, 24), new NodeId(1), "node1", 1, 2, 1)]),
             CreateNetwork => new NetworkBound(new NetworkId(7)),
             CloseNetwork or WithdrawBridge => Acknowledged.Instance,
+            GetMeshView => new MeshView(
+                1,
+                new(1),
+                ImmutableSortedDictionary<NodeId, NodeRecord>.Empty,
+                ImmutableSortedDictionary<NetworkId, NetworkView>.Empty,
+                ImmutableSortedDictionary<string, NetworkId>.Empty,
+                []),
             GetKeyReport or RotateKey => new KeyReport(
                 new(1, 2), "node1", TimeSpan.FromMinutes(1), Error: null, [new(new NodeId(1), "node1", Reachable: true, KeyProgress.Switched)]),
             _ => null,
