@@ -53,6 +53,10 @@ public sealed class GrowingMeshTests
         await PublishAddress();
 
         await nat.AllTalk();
+        await Eventually.Prints(
+            "a client's endpoint is the name",
+            () => nat[2].MeshNet("client", "add", "phone", "--network", NatLab.Network),
+            file => file.Contains($"Endpoint = {Name}:7950", StringComparison.Ordinal));
 
         async Task PublishAddress()
         {

@@ -163,6 +163,29 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
         (await Nat[Office].In($"c{Office}", "curl", "-sS", "-m", "1", $"http://{await Nat[Mobile].AddressOf("db", NatLab.Network)}")).Complains("curl: (");
     }
 
+    [LongFact]
+    public async Task Nearest_and_ingress_use_a_replica_in_another_site_only_when_the_own_site_has_none()
+    {
+        string[] options =
+            ["--network", NatLab.Network, "-l", "meshnet.service=cache", "-l", "meshnet.ingress=8077:80"];
+        await Nat.Serve(Mobile, "far", options);
+        await AllReach("far");
+        await Nat.Serve(Neighbour, "near", options);
+        await AllReach("near");
+        _ = (await Nat[Neighbour].Docker("rm", "-f", "near")).Output;
+        await AllReach("far");
+        _ = (await Nat[Mobile].Docker("rm", "-f", "far")).Output;
+
+        Task<string> AllReach(string replica) => Eventually.Prints(
+            $"all requests reach {replica}",
+            () => Nat[Home].Exec("sh", "-ec", $"""
+                docker exec c{Home} sh -ec 'for i in $(seq 15); do curl -sS -m 2 nearest.cache; done'
+                for i in $(seq 15); do curl -sS -m 2 127.0.0.1:8077; done
+                """),
+            pages => pages.Split('\n').All(page => page == replica),
+            NatLab.Timeout);
+    }
+
     [Fact]
     public async Task A_virtual_address_leads_to_containers_in_other_sites()
     {
