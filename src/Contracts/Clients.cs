@@ -5,7 +5,7 @@ namespace MeshNet.Contracts;
 /// <param name="Networks">The names of the networks that it may reach.</param>
 /// <param name="PublicKey">In Base64, as <c>wg pubkey</c> prints it.</param>
 /// <param name="TtlSeconds">When its access ends; 0 for never.</param>
-/// <param name="Endpoint">The name or address, with an optional port, at which it reaches this host; empty for the advertised name or address.</param>
+/// <param name="Endpoint">Where it reaches this host, as HOST[:PORT]; empty for the advertised name or address.</param>
 public sealed record ClientRequest(string Name, ImmutableArray<string> Networks, string PublicKey, int TtlSeconds = 0, string Endpoint = "");
 
 /// <summary>The values of a new client's WireGuard configuration.</summary>

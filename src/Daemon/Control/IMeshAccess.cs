@@ -11,6 +11,9 @@ public interface IMeshAccess
 {
     MeshNetSettings Settings { get; }
 
+    /// <summary>The address or DNS name that <c>advertise-external</c> gives; null for none.</summary>
+    string? ExternalGiven { get; }
+
     /// <summary>The problems that this host's parts report now.</summary>
     ImmutableArray<Problem> Problems { get; }
 

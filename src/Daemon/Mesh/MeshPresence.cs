@@ -29,6 +29,8 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
 
     public MeshNetSettings Settings => context.Settings;
 
+    public string? ExternalGiven => Mesh().ExternalGiven;
+
     public ImmutableArray<Problem> Problems => ProblemBoard.Of(context.System).Reported;
 
     private DaemonTimes Times => context.Times;

@@ -142,7 +142,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
 
     /// <summary>A DNS name keeps the client's configuration valid when the host's address changes.</summary>
     private string AdvertisedEndpoint(NodeRecord self) =>
-        presence.Mesh().ExternalGiven is { } given ? $"{given}:{port}" : $"{new IPEndPoint(self.Vtep, port)}";
+        presence.ExternalGiven is { } given ? $"{given}:{port}" : $"{new IPEndPoint(self.Vtep, port)}";
 
     private Task<MeshView> ViewAsync(CancellationToken cancellation) => presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
 

@@ -33,7 +33,8 @@ internal static class ClientRules
             chain prerouting {
                 type filter hook prerouting priority mangle; policy accept;
                 iifname != {{Tunnel}} icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
-                {{ByFamily(sources, own => own.Address, own => $"{own.Address} : {own.Client.Record.Number}", (ip, map) => $"iifname {Tunnel} meta mark set {ip} saddr map {map}")}}
+                {{ByFamily(sources, own => own.Address, own => $"{own.Address} : {own.Client.Record.Number}",
+                    (ip, map) => $"iifname {Tunnel} meta mark set {ip} saddr map {map}")}}
                 {{ByFamily(all, own => own.Address, own => $"\"{own.Link.Name}\" . {own.Address} : {own.Client.Record.Number}",
                     (ip, map) => $"iifname != {Tunnel} meta mark set iifname . {ip} daddr map {map}")}}
                 meta mark 0 drop

@@ -52,7 +52,8 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
         "`allow` lets containers use addresses that are not their own, for routers and floating IPs, and floods broadcast to every host. Default: `deny`.");
 
     public static readonly DriverOption EndpointMode = new(
-        "endpoint-mode", "meshnet.endpoint-mode", OneOf("dnsrr", "one"), "dnsrr or one; for a virtual IP, use the label meshnet.vip or --aux-address NAME=ADDRESS",
+        "endpoint-mode", "meshnet.endpoint-mode", OneOf("dnsrr", "one"),
+        "dnsrr or one; for a virtual IP, use the label meshnet.vip or --aux-address NAME=ADDRESS",
         "A service name resolves to all its containers (`dnsrr`, the default), or to one at random (`one`).");
 
     public static readonly DriverOption Icc = new(

@@ -50,7 +50,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || IsOpen(service, member.Host, view, paths))
                 .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
                 .GroupBy(member => (
-                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host), IsTunnelled: IsTunnelled(member, view, paths),
+                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host),
+                    IsTunnelled: IsTunnelled(member, view, paths),
                     IsFar: member.Host != view.Self && !paths.IsPlain(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
