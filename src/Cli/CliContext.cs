@@ -27,6 +27,12 @@ public sealed class CliContext
 
     public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
 
+    /// <summary>On a terminal, replaces the jargon in the daemon's description of a path. Scripts match it.</summary>
+    public string Reword(TextWriter output, string path) => !IsTerminal(output) ? path : path
+        .Replace(" in clear", " unencrypted", StringComparison.Ordinal)
+        .Replace(" clear to ", " unencrypted to ", StringComparison.Ordinal)
+        .Replace("VNI ", "VXLAN network number ", StringComparison.Ordinal);
+
     /// <summary>Prints a value as JSON if that was asked for, else by <paramref name="print"/>.</summary>
     public void Show<T>(ParseResult parsed, T value, JsonTypeInfo<T> type, Action<TextWriter> print)
     {
@@ -46,11 +52,22 @@ public sealed class CliContext
         async (parsed, cancellation) =>
         {
             InvocationConfiguration streams = parsed.InvocationConfiguration;
-            (streams.Output, streams.Error) = (new TerminalWriter(streams.Output), new TerminalWriter(streams.Error));
+            bool isJson = parsed.CommandResult.Command.Options.OfType<Option<bool>>()
+                .Any(option => option.Name == "--json" && parsed.GetValue(option));
+            int? width = isJson ? null : TerminalWriter.WidthOf(streams.Output);
+            streams.Output = new TerminalWriter(streams.Output) { Width = width };
+            streams.Error = new TerminalWriter(streams.Error) { Width = TerminalWriter.WidthOf(streams.Error) };
             try
             {
                 await command(parsed, cancellation).ConfigureAwait(false);
                 return 0;
+            }
+            catch (CliException error) when (error.Command.Length > 0 && TerminalWriter.WidthOf(streams.Error) > 0)
+            {
+                string[] around = error.Message.Split(error.Command, 2);
+                await FailAsync(parsed, around[0].TrimEnd(), Failed).ConfigureAwait(false);
+                TerminalWriter.Unwrapped(streams.Error).WriteLine($"  {error.Command}{around.ElementAtOrDefault(1)}");
+                return Failed;
             }
             catch (CliException error)
             {

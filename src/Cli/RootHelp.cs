@@ -31,10 +31,17 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
     {
         if (parseResult.CommandResult.Command is not RootCommand root)
         {
+            // The library would print "list, ls", and scripts take a line's first word for the command's name.
+            foreach (Command child in parseResult.CommandResult.Command.Subcommands)
+            {
+                child.Aliases.Remove("list");
+            }
+
             return standard.Invoke(parseResult);
         }
 
-        TextWriter output = parseResult.InvocationConfiguration.Output;
+        TextWriter screen = parseResult.InvocationConfiguration.Output;
+        using TerminalWriter output = new(screen) { Width = TerminalWriter.WidthOf(screen) };
         output.WriteLine(root.Description);
         output.WriteLine();
         output.WriteLine("Usage: meshnet COMMAND [OPTIONS]");
@@ -60,7 +67,7 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
             string line = $"  {name}".PadRight(NameWidth - 1);
             foreach (string word in (description ?? "").Split(' '))
             {
-                if (line.Length + 1 + word.Length > TerminalWriter.Columns)
+                if (line.Length + 1 + word.Length > TerminalWriter.ColumnsOf(output))
                 {
                     output.WriteLine(line);
                     line = new(' ', NameWidth - 1);

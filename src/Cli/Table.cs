@@ -8,9 +8,10 @@ public static class Table
     /// <summary>Joins the IPv4 and IPv6 values into one cell, skipping empty ones.</summary>
     public static string Both(string ipv4, string ipv6) => string.Join(", ", new[] { ipv4, ipv6 }.Where(text => text.Length > 0));
 
-    public static void Print(TextWriter output, string[] header, IEnumerable<string[]> rows)
+    /// <param name="hidden">The heading of a column to leave out.</param>
+    public static void Print(TextWriter output, string[] header, IEnumerable<string[]> rows, string? hidden = null)
     {
-        string[][] all = Escaped(header, rows);
+        string[][] all = Without(Escaped(header, rows), hidden);
         Print(output, all, Widths(all));
     }
 
@@ -21,12 +22,11 @@ public static class Table
         string[][] all = Escaped(header, rows);
         foreach (string heading in dispensable)
         {
-            int dropped = Fits(Widths(all)) ? -1 : Array.IndexOf(all[0], heading);
-            all = [.. all.Select(row => row.Where((_, column) => column != dropped).ToArray())];
+            all = Fits(output, Widths(all)) ? all : Without(all, heading);
         }
 
         int[] widths = Widths(all);
-        while (!Fits(widths))
+        while (!Fits(output, widths))
         {
             widths[Array.LastIndexOf(widths, widths.Max())]--;
         }
@@ -34,7 +34,11 @@ public static class Table
         Print(output, [.. all.Select(row => row.Zip(widths, (cell, width) => cell.Length > width ? $"{cell[..(width - 1)]}…" : cell).ToArray())], widths);
     }
 
-    private static bool Fits(int[] widths) => widths.Sum() + (Gap.Length * (widths.Length - 1)) <= TerminalWriter.Columns;
+    private static string[][] Without(string[][] all, string? heading) =>
+        [.. all.Select(row => row.Where((_, column) => all[0][column] != heading).ToArray())];
+
+    private static bool Fits(TextWriter output, int[] widths) =>
+        widths.Sum() + (Gap.Length * (widths.Length - 1)) <= TerminalWriter.ColumnsOf(output);
 
     private static string[][] Escaped(string[] header, IEnumerable<string[]> rows) => [header, .. rows.Select(row => row.Select(Printable.Of).ToArray())];
 

@@ -8,8 +8,13 @@ namespace MeshNet.Cli;
 /// </summary>
 public sealed class TerminalWriter(TextWriter terminal) : TextWriter(CultureInfo.InvariantCulture)
 {
-    /// <summary>The width that tables and help keep to on a terminal.</summary>
+    /// <summary>The largest width that tables and help keep to on a terminal.</summary>
     public const int Columns = 100;
+
+    private const int ColumnsMin = 40;
+
+    /// <summary>The width at which lines wrap; null for a pipe, a file or JSON.</summary>
+    public int? Width { get; init; }
 
     public override Encoding Encoding => terminal.Encoding;
 
@@ -19,6 +24,24 @@ public sealed class TerminalWriter(TextWriter terminal) : TextWriter(CultureInfo
     /// <summary>False for a pipe or a file.</summary>
     public static bool IsTerminal(TextWriter writer) => ReferenceEquals(Unfiltered(writer), Console.Out) && !Console.IsOutputRedirected;
 
+    /// <summary>A writer that does not wrap, for commands and files that the user copies.</summary>
+    public static TextWriter Unwrapped(TextWriter writer) => new TerminalWriter(Unfiltered(writer));
+
+    /// <summary>The width of the terminal behind standard output or standard error; null if there is none.</summary>
+    public static int? WidthOf(TextWriter writer)
+    {
+        bool isErrorScreen = ReferenceEquals(Unfiltered(writer), Console.Error) && !Console.IsErrorRedirected;
+        if (!IsTerminal(writer) && !isErrorScreen)
+        {
+            return null;
+        }
+
+        return Console.WindowWidth is > 0 and int width ? Math.Max(width, ColumnsMin) : Columns;
+    }
+
+    /// <summary>The width that a table or help has to fit.</summary>
+    public static int ColumnsOf(TextWriter writer) => Math.Min(Columns, WidthOf(writer) ?? Columns);
+
     private TextWriter Terminal => terminal;
 
     public override void Write(char value) => Write($"{value}");
@@ -27,9 +50,12 @@ public sealed class TerminalWriter(TextWriter terminal) : TextWriter(CultureInfo
 
     public override void WriteLine() => terminal.WriteLine();
 
-    public override void WriteLine(string? value) => terminal.WriteLine(Printable.Of(value ?? ""));
+    public override void WriteLine(string? value) => terminal.WriteLine(Wrap(Printable.Of(value ?? "")));
 
-    public override Task WriteLineAsync(string? value) => terminal.WriteLineAsync(Printable.Of(value ?? ""));
+    public override Task WriteLineAsync(string? value) => terminal.WriteLineAsync(Wrap(Printable.Of(value ?? "")));
 
     public override void Flush() => terminal.Flush();
+
+    private string Wrap(string line) =>
+        Width is { } width && line.Length > width ? string.Join('\n', WordWrap.Lines(line, width)) : line;
 }

@@ -22,6 +22,7 @@ namespace MeshNet.Contracts;
 [JsonSerializable(typeof(Diagnosis[]))]
 [JsonSerializable(typeof(TraceEnds))]
 [JsonSerializable(typeof(TraceHalf))]
+[JsonSerializable(typeof(TraceConnection))]
 [JsonSerializable(typeof(TraceReport))]
 [JsonSerializable(typeof(PolicyRow[]))]
 [JsonSerializable(typeof(PolicyAnswer))]

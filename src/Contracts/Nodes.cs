@@ -113,7 +113,7 @@ public sealed record RemovalRow(
 {
     /// <summary>Describes a removal that is still pending.</summary>
     public string Describe() =>
-        $"{Name} ({Id[..8]}) was removed by {By} in epoch {Epoch}: {Successor} takes over its addresses and networks"
+        $"{Name} ({Id[..8]}) was removed by {By}: {Successor} takes over its addresses and networks"
         + (WaitsFor.IsEmpty ? " soon" : $" after {string.Join(", ", WaitsFor)}");
 }
 

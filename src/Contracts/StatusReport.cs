@@ -26,6 +26,9 @@ public sealed record StatusReport(
     /// <summary>The family, interface and MTU that carry this host's packets to the others; empty outside a mesh.</summary>
     public string Underlay { get; init => field = value ?? ""; } = "";
 
+    /// <summary>The address or name that <c>advertise-external</c> gives; null for none.</summary>
+    public string? External { get; init; }
+
     /// <summary>The containers' MTU: the underlay MTU that most hosts have, less the encapsulation; 0 outside a mesh.</summary>
     public int Mtu { get; init; }
 

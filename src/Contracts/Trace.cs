@@ -5,7 +5,38 @@ namespace MeshNet.Contracts;
 /// <summary>The two containers that the arguments of <c>meshnet trace</c> resolve to.</summary>
 /// <param name="Network">The name of the network that both are on.</param>
 /// <param name="VirtualIp">Null unless the destination is a virtual IP; <paramref name="To"/> is then its first backend.</param>
-public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To, TraceVirtualIp? VirtualIp = null);
+public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To, TraceVirtualIp? VirtualIp = null)
+{
+    /// <summary>The destination port, such as "5432/tcp"; null if none was given.</summary>
+    public string? Port { get; init; }
+
+    /// <summary>The containers of a service without a virtual IP; null for any other destination.</summary>
+    public IReadOnlyList<TraceEnd>? Replicas { get; init; }
+
+    /// <summary>
+    /// The feature that knows the destination, such as "ingress"; null if the destination is a container. An end that
+    /// is a host has the host's id as its endpoint.
+    /// </summary>
+    public string? Feature { get; init; }
+}
+
+/// <summary>What one host has found out about a connection.</summary>
+/// <param name="Port">Such as "5432/tcp"; empty if none was given, and the policy allows none.</param>
+/// <param name="Allowed">The destination's policy allows the connection.</param>
+public sealed record TraceConnection(string Port, bool Allowed)
+{
+    /// <summary>Why no server would take it, as the end of a sentence about the destination.</summary>
+    public string? ListenerError { get; init; }
+
+    /// <summary>Where a TCP connection was attempted; null if none was.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>How long the handshake took; null if it failed, or was not attempted.</summary>
+    public double? Milliseconds { get; init; }
+
+    /// <summary>Why the attempt failed; otherwise null.</summary>
+    public string? Error { get; init; }
+}
 
 /// <param name="Backends">The containers that get its connections, except the client itself.</param>
 public sealed record TraceVirtualIp(string Address, ImmutableArray<TraceEnd> Backends);
@@ -220,7 +251,11 @@ public sealed record TraceEcho(int PacketBytes, double? Milliseconds);
 /// <param name="Fault">The first fault along the forward and then the return path; null if there is none.</param>
 /// <param name="Steps">The steps of the path, in that order.</param>
 /// <param name="Halves">The reports of the two containers' hosts.</param>
-public sealed record TraceReport(bool Works, TraceFault? Fault, TraceEnds Ends, ImmutableArray<TraceStep> Steps, ImmutableArray<TraceHalf> Halves);
+public sealed record TraceReport(bool Works, TraceFault? Fault, TraceEnds Ends, ImmutableArray<TraceStep> Steps, ImmutableArray<TraceHalf> Halves)
+{
+    /// <summary>What no packet has tested, although no fault was found; null if the trace is complete.</summary>
+    public string? Unverified { get; init; }
+}
 
 /// <param name="Node">The host on which to fix it.</param>
 /// <param name="Repair">The command, or what to do where no command can.</param>

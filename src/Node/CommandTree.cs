@@ -54,6 +54,7 @@ public static class CommandTree
             feature.Commands?.Invoke(root, context);
         }
 
+        UsageErrors.AddAliases(root);
         RootHelp.AddTo(root);
         return root;
     }

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using MeshNet.Cli;
 using MeshNet.Cli.Keys;
 using MeshNet.Node;
 using MeshNet.Node.Commands;
 
 TokenOptions.HideFromProcessList(args);
 ParseResult asked = CommandTree.Create().Parse(args);
-return await asked.InvokeAsync(NodeCommand.Invocation(asked)).ConfigureAwait(false);
+return UsageErrors.Report(asked, Console.Error)
+    ? 1
+    : await asked.InvokeAsync(NodeCommand.Invocation(asked)).ConfigureAwait(false);

@@ -24,6 +24,8 @@ public sealed class ResetTests : IAsyncLifetime
         _ = (await _lab.Script("start", ["1", "meshnet"])).Output;
         _ = (await Host.MeshNet("init")).Output;
         _ = (await Host.CreateNetwork("demo")).Output;
+        _ = (await Host.Docker(
+            "network", "create", "--ipam-driver", "meshnet", "--subnet", "10.77.0.0/24", "ipam")).Output;
         await Host.RunIdle("plugged", "--network", "demo", "-p", "8080:80", "--label", "meshnet.ingress=8081:80");
         await Host.RunIdle("labelled", "--network", "none", "--label", "meshnet.network=demo");
         await Eventually.Prints("both are attached", () => Host.MeshNet("endpoint", "ls"),
@@ -33,7 +35,7 @@ public sealed class ResetTests : IAsyncLifetime
         Assert.NotEqual(clean, await Everything());
         (await Host.MeshNet("reset")).Complains("meshnet leave", "--force");
 
-        _ = (await Host.MeshNet("reset", "--force")).Output;
+        Assert.Contains("left: this host", (await Host.MeshNet("reset", "--leave")).Output, StringComparison.Ordinal);
         _ = (await Host.Docker("rm", "-f", "plugged", "labelled")).Output;
         Assert.Equal(clean, await Everything());
         Assert.Equal("running", (await Host.Docker("inspect", "-f", "{{.State.Status}}", "theirs")).Output);

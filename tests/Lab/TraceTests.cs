@@ -34,6 +34,30 @@ public sealed class TraceTests(DockerLab lab) : LabTest(lab)
     }
 
     [LongFact]
+    public async Task A_trace_follows_a_port_through_a_policy_and_an_ingress_range()
+    {
+        await CreateNetworkEverywhere("demo");
+        await Node1.RunIdle("web", "--network", "demo");
+        _ = (await Node2.Docker(
+            "run", "-d", "--name", "db", "--network", "demo", "--label", "meshnet.allow=from:web 10000-19999",
+            "--label", "meshnet.ingress=10000-19999, 8000:8080", "lab", "httpd", "-f", "-p", "15000")).Output;
+
+        string[][] working = [["web", "db"], ["web", "db:15000"], ["15000"], ["web", $"{Node1.Name}:15000"]];
+        foreach (string[] ends in working)
+        {
+            await Eventually.Prints(
+                $"the trace of {string.Join(' ', ends)} connects",
+                () => Node3.MeshNet(["trace", .. ends]),
+                said => said.Contains(":15000 in ", StringComparison.Ordinal),
+                TimeSpan.FromSeconds(30));
+        }
+
+        (await Node3.MeshNet("trace", "web", "db:15001")).Complains("does not listen on 15001/tcp, but on 15000/tcp");
+        (await Node3.MeshNet("trace", "web", "db:53/udp")).Complains("the policy of db denies 53/udp from web");
+        (await Node3.MeshNet("trace", "8000")).Complains("db does not listen on 8080/tcp");
+    }
+
+    [LongFact]
     public async Task A_host_that_says_nothing_is_named_after_all_else()
     {
         await Start();

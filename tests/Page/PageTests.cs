@@ -262,5 +262,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await page.Context.SetOfflineAsync(true);
 
         await Expect(page.Locator("#connection")).ToContainTextAsync("the daemon is unreachable", new() { Timeout = 20_000 });
+        await Expect(page.Locator("#verdict")).ToContainTextAsync("State unknown");
+        await page.Context.SetOfflineAsync(false);
+        await Expect(page.Locator("#verdict")).Not.ToContainTextAsync("State unknown", new() { Timeout = 20_000 });
     }
 }

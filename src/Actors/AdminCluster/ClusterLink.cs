@@ -14,6 +14,7 @@ internal sealed class ClusterLink : AssociationHandle
     private readonly Queue<IHandleEvent> _waiting = new();
     private readonly TimeSpan _opened;
     private IHandleEventListener? _reader;
+    private volatile bool _hasAnswered;
 
     public ClusterLink(ClusterLinks links, MeshTransport owner, NodeId peer, ulong number)
         : base(AdminAddress.Below(links.Self), AdminAddress.Below(peer))
@@ -36,6 +37,8 @@ internal sealed class ClusterLink : AssociationHandle
 
     public TimeSpan Age => Owner.System.Scheduler.MonotonicClock - _opened;
 
+    public bool HasAnswered => _hasAnswered;
+
     /// <returns>False if the payload is too large.</returns>
     public override bool Write(ByteString payload)
     {
@@ -51,7 +54,11 @@ internal sealed class ClusterLink : AssociationHandle
     [Obsolete("Akka's own; the other overload calls it.")]
     public override void Disassociate() => _links.End(this);
 
-    public void Deliver(ReadOnlyMemory<byte> bytes) => Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(bytes)));
+    public void Deliver(ReadOnlyMemory<byte> bytes)
+    {
+        _hasAnswered = true;
+        Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(bytes)));
+    }
 
     public void Ended() => Notify(new Disassociated(DisassociateInfo.Unknown));
 

@@ -29,12 +29,21 @@ public sealed class ClusterLinks(NodeId self, IActorRef transport)
     /// Closes the established links with a host that does not answer, so that the next message opens a new one. Akka can lose track of a link when a peer restarts,
     /// and then neither reads nor closes it.
     /// </summary>
-    public void Reset(NodeId peer)
+    public void Reset(NodeId peer) => Reset(link => link.Peer == peer && link.Age > HandshakeTimeout);
+
+    /// <summary>
+    /// Closes the links of more than some age on which a host has sent nothing. One that was opened while its daemon
+    /// was down never gets an answer, and Akka would hold all messages back until the handshake times out.
+    /// </summary>
+    public void ResetUnanswered(NodeId peer, TimeSpan age) =>
+        Reset(link => link.Peer == peer && !link.HasAnswered && link.Age > age);
+
+    private void Reset(Func<ClusterLink, bool> isStale)
     {
         ClusterLink[] links;
         lock (_gate)
         {
-            links = [.. _links.Values.Where(link => link.Peer == peer && link.Age > HandshakeTimeout)];
+            links = [.. _links.Values.Where(isStale)];
         }
 
         foreach (ClusterLink link in links)

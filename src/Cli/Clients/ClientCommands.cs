@@ -60,7 +60,8 @@ public static class ClientCommands
             }
 
             added = added with { Text = ClientText.File(added, secret?.Private) };
-            context.Show(parsed, added, ModelJson.Default.ClientConfiguration, output => Array.ForEach(added.Text.TrimEnd().Split('\n'), output.WriteLine));
+            context.Show(parsed, added, ModelJson.Default.ClientConfiguration, output =>
+                Array.ForEach(added.Text.TrimEnd().Split('\n'), TerminalWriter.Unwrapped(output).WriteLine));
             if (parsed.GetValue(qr))
             {
                 TerminalQrCode.Print(TerminalWriter.Unfiltered(parsed.InvocationConfiguration.Error), added.Text);

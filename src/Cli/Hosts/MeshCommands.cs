@@ -33,6 +33,7 @@ public static class MeshCommands
             using DaemonClient daemon = context.Connect(parsed);
             InitRequest request = new(parsed.GetValue(advertise)!, parsed.GetValue(external)!);
             Answer answer;
+            bool isNew = true;
             try
             {
                 answer = await daemon.PostAsync("/meshnet/init", request, RequestJson.Default.InitRequest, cancellation).ConfigureAwait(false);
@@ -44,15 +45,46 @@ public static class MeshCommands
                     throw;
                 }
 
+                isNew = false;
                 answer = await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation).ConfigureAwait(false);
             }
 
-            // Scripts take all of standard output for the join command.
-            string[] lines = answer.Message.Split('\n');
-            parsed.InvocationConfiguration.Output.WriteLine(lines[0]);
-            Array.ForEach(lines[1..], parsed.InvocationConfiguration.Error.WriteLine);
+            TextWriter output = parsed.InvocationConfiguration.Output;
+            if (context.IsTerminal(output))
+            {
+                PrintNextSteps(output, answer.Message.Split('\n'), isNew);
+            }
+            else
+            {
+                PrintWithNotes(parsed, answer);
+            }
         }));
         return command;
+    }
+
+    /// <summary>Scripts take all of standard output for the result, so further lines go to standard error.</summary>
+    private static void PrintWithNotes(ParseResult parsed, Answer answer)
+    {
+        string[] lines = answer.Message.Split('\n');
+        parsed.InvocationConfiguration.Output.WriteLine(lines[0]);
+        Array.ForEach(lines[1..], parsed.InvocationConfiguration.Error.WriteLine);
+    }
+
+    /// <param name="lines">The join command, and then notes as shell comments.</param>
+    private static void PrintNextSteps(TextWriter output, string[] lines, bool isNew)
+    {
+        output.WriteLine(
+            isNew ? "Created a mesh, with this host as its first member." : "This host is in a mesh already.");
+        Array.ForEach(lines[1..], note => output.WriteLine($"Note: {note.TrimStart('#', ' ')}"));
+        PrintStep("To add a host, run this there as root. Keep it secret; 'meshnet token' prints it again.", lines[0]);
+        PrintStep("Then create a network, on any host:", "docker network create -d meshnet --ipam-driver meshnet demo");
+
+        void PrintStep(string purpose, string command)
+        {
+            output.WriteLine();
+            output.WriteLine(purpose);
+            TerminalWriter.Unwrapped(output).WriteLine($"  {command}");
+        }
     }
 
     private static Command Leave(CliContext context)
@@ -64,7 +96,7 @@ public static class MeshCommands
             try
             {
                 Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
-                parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
+                PrintWithNotes(parsed, answer);
             }
             catch (CliException refusal) when (LeaveObstacles.Explain(refusal))
             {

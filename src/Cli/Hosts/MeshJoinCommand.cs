@@ -41,7 +41,8 @@ internal static class MeshJoinCommand
             string secret = needsToken ? await token.ReadAsync(parsed, Console.In, cancellation).ConfigureAwait(false) : "";
             JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!, parsed.GetValue(external)!);
             Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false);
-            Array.ForEach(answer.Message.Split('\n'), parsed.InvocationConfiguration.Output.WriteLine);
+            TextWriter output = parsed.InvocationConfiguration.Output;
+            Array.ForEach(context.Reword(output, answer.Message).Split('\n'), output.WriteLine);
         }));
         return command;
     }

@@ -33,7 +33,7 @@ internal static class NodeOverview
         IPEndPoint.TryParse(node.Address, out IPEndPoint? gossip) ? $"{gossip.Address}" : node.Address,
         node.Self ? "this host" : PathOf(node),
         RoundTripOf(node),
-        EncryptionOf(node),
+        node.Encryption == PathSummary.Clear ? "unencrypted" : EncryptionOf(node),
         node.Version.Split('+')[0],
     ];
 }

@@ -29,7 +29,8 @@ internal static class TokenCommands
             Answer answer = await daemon.GetAsync(parsed.GetValue(legacy) ? "/meshnet/token/legacy" : "/meshnet/token", ModelJson.Default.Answer, cancellation)
                 .ConfigureAwait(false);
             JoinLine line = LineOf(answer);
-            context.Show(parsed, line, ModelJson.Default.JoinLine, output => output.WriteLine(line.Command));
+            context.Show(parsed, line, ModelJson.Default.JoinLine, output =>
+                TerminalWriter.Unwrapped(output).WriteLine(line.Command));
             Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
         }));
         return command;
@@ -62,7 +63,8 @@ internal static class TokenCommands
             Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false);
             JoinLine line = LineOf(answer);
             NewInvitation created = new(Invitation.Find(line.Token)!.Id, line.Token, line.Address, line.Command);
-            context.Show(parsed, created, ModelJson.Default.NewInvitation, output => output.WriteLine(line.Command));
+            context.Show(parsed, created, ModelJson.Default.NewInvitation, output =>
+                TerminalWriter.Unwrapped(output).WriteLine(line.Command));
             Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
         }));
         return command;

@@ -19,11 +19,13 @@ public static class NetworkCommands
 
     private static Command List(CliContext context)
     {
-        Command command = new("ls", "List the networks") { context.Json };
+        Option<bool> all = new("--all") { Description = "Also show the VXLAN network numbers (VNI), as in a pipe" };
+        Command command = new("ls", "List the networks") { context.Json, all };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
             NetworkRow[] networks = await daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation).ConfigureAwait(false);
+            bool isBrief = context.IsTerminal(parsed.InvocationConfiguration.Output) && !parsed.GetValue(all);
             context.Show(parsed, networks, ModelJson.Default.NetworkRowArray, output => Table.Print(
                 output,
                 ["ID", "NAME", "SUBNET", "VNI", "ENDPOINTS", "STATE", "CREATED ON"],
@@ -36,7 +38,8 @@ public static class NetworkCommands
                     network.Endpoints.ToString(CultureInfo.InvariantCulture),
                     network.Internal ? network.State + ", internal" : network.State,
                     network.CreatedOn,
-                })));
+                }),
+                hidden: isBrief ? "VNI" : null));
         }));
         return command;
     }

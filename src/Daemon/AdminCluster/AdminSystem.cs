@@ -116,7 +116,12 @@ public sealed class AdminSystem : IAsyncDisposable
             {
                 // The lookup can fail at once if the actor does not exist yet, so wait before retrying.
                 await next.ConfigureAwait(false);
-                if (attempt >= LookupsBeforeReset + resets)
+                if (attempt == 1 && resets == 0)
+                {
+                    // Only a link from before this request: a newer one may just be on a slow path.
+                    _links.ResetUnanswered(host, Stopwatch.GetElapsedTime(began));
+                }
+                else if (attempt >= LookupsBeforeReset + resets)
                 {
                     // Akka drops what is sent just after a link has ended, so the lookups start again with the shortest timeout.
                     _links.Reset(host);

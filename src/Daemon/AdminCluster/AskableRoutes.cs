@@ -29,6 +29,7 @@ internal static class AskableRoutes
         ("GET", "/meshnet/invitations"),
         ("POST", "/meshnet/log-level"),
         ("GET", "/meshnet/trace/*/*/half"),
+        ("GET", "/meshnet/trace/*/*/connection"),
     ];
 
     /// <param name="path">Without its query.</param>

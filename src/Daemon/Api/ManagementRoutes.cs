@@ -5,6 +5,7 @@ using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Docker.Engine;
 using MeshNet.Messages;
 using MeshNet.Protocol.Networks;
 using Microsoft.AspNetCore.Builder;
@@ -72,15 +73,39 @@ public static class ManagementRoutes
         Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, async context =>
         {
             MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
-            return TraceSearch.FindEnds(view, Value(context, "from"), Value(context, "to"));
+            IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
+            return TraceSearch.FindEnds(view, Value(context, "from"), Value(context, "to"), features);
         })
             .Describe("Resolves the two containers of a trace", RouteParameter.From, RouteParameter.To);
         Get(routes, "/meshnet/trace/{from}/{to}/half", ModelJson.Default.TraceHalf, context =>
             control.TraceAsync(Value(context, "from"), Value(context, "to"), context.RequestAborted))
             .Describe("Shows this host's half of a trace from a local container", RouteParameter.From, RouteParameter.To)
             .WithDescription("Takes some seconds if the containers cannot reach each other.");
+        Get(
+            routes,
+            "/meshnet/trace/{from}/{to}/connection",
+            ModelJson.Default.TraceConnection,
+            context => ConnectAsync(control, context),
+            query: "port")
+            .Describe(
+                "Tests the ends of a connection that are on this host",
+                RouteParameter.From,
+                RouteParameter.To,
+                new("port", "The destination port; without it, one that the policy allows", "5432"));
         MapChanges(routes, control);
         TokenRoutes.Map(routes, control);
+    }
+
+    private static async Task<TraceConnection> ConnectAsync(IMeshControl control, HttpContext context)
+    {
+        MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
+
+        // A running container is found at once.
+        CgroupProcesses processes = new(new() { Limit = TimeSpan.FromMilliseconds(300) }, TimeProvider.System);
+        ConnectionProbe probe = new(
+            view, DaemonFeature.TracesOf(control.Features), id => processes.FindAsync(id, context.RequestAborted));
+        string port = context.Request.Query["port"].ToString();
+        return await probe.RunAsync(Value(context, "from"), Value(context, "to"), port).ConfigureAwait(false);
     }
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)
@@ -102,6 +127,8 @@ public static class ManagementRoutes
             await WriteAsync(context, removed, ModelJson.Default.RemovedNetwork).ConfigureAwait(false);
         };
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
+        Post(routes, "/meshnet/detach", control.DetachLabelledAsync)
+            .Describe("Detaches this host's labelled containers until the daemon restarts, so that the host can leave");
         Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");

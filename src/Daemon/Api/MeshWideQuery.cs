@@ -89,12 +89,20 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-        return await TraceRun.FollowAsync(TraceSearch.FindEnds(view, from, to), async (own, peer) =>
+        IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
+        TraceEnds ends = TraceSearch.FindEnds(view, from, to, features);
+        TraceHosts hosts = new(control.Hosts, cancellation);
+        return await TraceRun.FollowAsync(ends, hosts, features).ConfigureAwait(false);
+    }
+
+    private sealed class TraceHosts(IMeshHosts hosts, CancellationToken cancellation) : ITraceHosts
+    {
+        public async Task<(T? Answer, string Error)> AskAsync<T>(TraceEnd at, string route, JsonTypeInfo<T> type)
+            where T : class
         {
-            HostQuestion question = HostQuestion.Get($"/meshnet/{TraceRun.PathOfHalf(own, peer)}");
-            HostResult result = await control.Hosts.AskAsync(own.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false);
-            (TraceHalf? half, string error) = HostAnswers.Read(result, ModelJson.Default.TraceHalf);
-            return new TraceAnswer(own.Node, half, error);
-        }).ConfigureAwait(false);
+            HostQuestion question = HostQuestion.Get($"/meshnet/{route}");
+            return HostAnswers.Read(
+                await hosts.AskAsync(at.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false), type);
+        }
     }
 }

@@ -50,8 +50,9 @@ internal static class JoinContacts
         mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
         return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
-            ? $"{joined}. It now calls {Printable.List([.. names.Select(name => name.Text)])} for a minute, and again whenever it is cut off: see 'meshnet node ls'"
-            : $"{joined}, and nothing was changed{(names.IsEmpty ? "" : ". It calls that address once more, in case a host waits there to join")}";
+            ? $"{joined}. It now looks for other hosts of the mesh at "
+                + $"{Printable.List([.. names.Select(name => name.Text)])}: 'meshnet node ls' shows those that answer"
+            : $"{joined}, and nothing was changed";
     }
 
     /// <summary>Of several addresses, only those that accept connections: a failed join takes seconds to time out and undo.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
 using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Daemon.Control;
@@ -20,6 +21,11 @@ public abstract record DaemonFeature
     public Func<IMeshControl, IFeatureRoutes>? Routes { get; init; }
 
     public Action<FigureReader>? Metrics { get; init; }
+
+    public IFeatureTrace? Trace { get; init; }
+
+    public static IFeatureTrace[] TracesOf(IEnumerable<DaemonFeature> features) =>
+        [.. features.Select(feature => feature.Trace).OfType<IFeatureTrace>()];
 }
 
 /// <param name="Whom">Names the actor in the problem that a timeout raises.</param>

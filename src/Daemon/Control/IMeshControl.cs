@@ -40,6 +40,9 @@ public interface IMeshControl
 
     Task<string> LeaveAsync(CancellationToken cancellation);
 
+    /// <summary>Docker cannot disconnect the containers that are attached by label.</summary>
+    Task<string> DetachLabelledAsync(CancellationToken cancellation);
+
     /// <summary>Restarts the admin system, which carries host-to-host requests, and nothing else.</summary>
     Task<string> RestartAdminAsync(CancellationToken cancellation);
 

@@ -18,7 +18,9 @@ public static class Rows
         .. members.Members.Values.Select(member => new NodeRow(
             member.Id.ToString(),
             member.Name,
-            epoch.Removals.Any(removal => removal.Node == member.Id) ? "removed" : member.Status.ToString().ToLowerInvariant(),
+            epoch.Removals.Any(one => one.Node == member.Id) || (epoch.IsSelfRemoved && member.Id == members.Self)
+                ? "removed"
+                : member.Status.ToString().ToLowerInvariant(),
             member.Address.ToString(),
             view.Nodes.TryGetValue(member.Id, out NodeRecord? record) ? record.Vtep.ToString() : "",
             record?.Version ?? "",

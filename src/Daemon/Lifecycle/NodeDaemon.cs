@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Paths;
@@ -174,11 +175,22 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
+        MeshView view = await ViewAsync(interrupted).ConfigureAwait(false);
         await AskAsync<Acknowledged>(LeaveMesh.Instance, interrupted).ConfigureAwait(false);
         await _presence.AskMembershipAsync(LeaveCluster.Instance, interrupted).ConfigureAwait(false);
         await _presence.ForgetAsync().ConfigureAwait(false);
-        return "left: this host is no longer in a mesh";
+        string[] kept =
+            [.. view.Networks.Values.Where(one => view.Bindings.ContainsValue(one.Id)).Select(one => one.Record.Name)];
+        string note = $"\nDocker may keep the networks {Printable.List(kept)}, on which no container can start now: "
+            + "remove them with 'docker network rm', or all that MeshNet made with 'meshnet reset'";
+        return $"left: this host is no longer in a mesh{(kept.Length > 0 ? note : "")}";
     }, cancellation);
+
+    public Task<string> DetachLabelledAsync(CancellationToken cancellation)
+    {
+        _context.System.EventStream.Publish(new DetachLabelled());
+        return Task.FromResult("containers that are attached by label are being detached, until the daemon restarts");
+    }
 
     public async Task<string> RestartAdminAsync(CancellationToken cancellation)
     {

@@ -15,6 +15,9 @@ internal sealed class PathEncryptor(MeshPresence presence)
     /// <summary>Enough for two.</summary>
     private static readonly TimeSpan s_joinTime = TimeSpan.FromSeconds(12);
 
+    /// <summary>A path across NAT that takes longer is reported as missing so far.</summary>
+    private static readonly TimeSpan s_natTime = TimeSpan.FromSeconds(4);
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     /// <exception cref="ControlException">A tunnel does not work, so no path was changed.</exception>
@@ -56,16 +59,21 @@ internal sealed class PathEncryptor(MeshPresence presence)
     /// <param name="timeout">For each answer of the paths actor.</param>
     public async Task<IEnumerable<string>> JoinNotesAsync(TimeSpan timeout)
     {
+        Task<string[]> waiting = UntilNoneAsync(() => PathlessAsync(timeout), s_natTime, CancellationToken.None);
         string[] failures = await UntilNoneAsync(() => MissingTunnelsAsync(timeout), s_joinTime, CancellationToken.None).ConfigureAwait(false);
+        await waiting.ConfigureAwait(false);
+        HashSet<string> pathless = [.. await PathlessAsync(timeout).ConfigureAwait(false)];
         MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
         HostPaths paths = new(view);
         IEnumerable<string> kinds =
             from host in view.Nodes
             where host.Key != view.Self
             orderby host.Value.Name
-            group host.Value.Name by paths.IsPlain(view.Self, host.Key) into same
-            orderby same.Key
-            select $"{(same.Key ? "clear" : "WireGuard")} to {Printable.List([.. same])}";
+            let kind = paths.IsPlain(view.Self, host.Key) ? PathSummary.Clear : PathSummary.WireGuard
+            group host.Value.Name by pathless.Contains($"{host.Key}") ? "none yet" : kind into same
+            orderby same.Key != PathSummary.WireGuard, same.Key
+            select $"{same.Key} to {Printable.List([.. same])}";
+        string advice = pathless.Count > 0 && failures.Length == 0 ? " ('meshnet doctor' says why)" : "";
 
         // A path on the LAN is found only some seconds after the join, and never between IPv4 and IPv6: a VXLAN device has one family.
         LocalUnderlay local = presence.Mesh().Underlay.Local;
@@ -77,8 +85,8 @@ internal sealed class PathEncryptor(MeshPresence presence)
                where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
                select host.Value.Name,
         ];
-        string change = near.Length == 0 ? "" : $". If {Printable.List([.. near])} is on this LAN, that path soon becomes clear: see 'meshnet node ls'";
-        return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}{change}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
+        string change = near.Length == 0 ? "" : $". If {Printable.List([.. near])} is on this LAN, that path soon becomes unencrypted: see 'meshnet node ls'";
+        return view.Nodes.Count < 2 ? [] : [$"paths: {string.Join("; ", kinds)}{advice}{change}", .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
     }
 
     private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)
@@ -94,6 +102,21 @@ internal sealed class PathEncryptor(MeshPresence presence)
 
             await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The ids of the hosts that need a tunnel, and have not answered in one.</summary>
+    private async Task<IEnumerable<string>> PathlessAsync(TimeSpan timeout)
+    {
+        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        HostPaths paths = new(view);
+        NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && !paths.IsPlain(view.Self, host))];
+        PathAnswers answers = peers.Length == 0
+            ? PathAnswers.None
+            : await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, default).ConfigureAwait(false);
+        return
+            from peer in peers
+            where answers.Status?.Peers.GetValueOrDefault(peer) is not { IsTunnelled: true, Kind: not PathKind.None }
+            select $"{peer}";
     }
 
     private async Task<IEnumerable<string>> MissingTunnelsAsync(TimeSpan timeout)

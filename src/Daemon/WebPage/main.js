@@ -22,16 +22,23 @@ let told = [];
 
 /** Hosts may ask each other. */
 let canAsk = false;
+
+/** The last refresh failed, so nothing on the page is known to be current. */
+let isStale = false;
 let refreshedAt = new Date();
 
 const refreshSoon = repeat(async () => {
   try {
     await refresh();
     refreshedAt = new Date();
+    isStale = false;
     say('Live', 'well');
   } catch (error) {
+    isStale = true;
     say(`As of ${refreshedAt.toLocaleTimeString('en-GB')}: ${error.message}`, 'broken');
   }
+
+  show();
 });
 // The browser knows at once that it has lost the network, or has it back.
 ['offline', 'online'].forEach(change => addEventListener(change, refreshSoon));
@@ -72,8 +79,9 @@ async function findProblems(status) {
 
 function show() {
   const problems = [...ways.problems(id => hosts.nameOf(id)), ...told];
-  showProblems(problems);
-  document.title = `${problems.length > 0 ? `(${number(problems.length)}) ` : ''}MeshNet`;
+  showProblems(problems, isStale);
+  const count = isStale ? '?' : number(problems.length);
+  document.title = `${isStale || problems.length > 0 ? `(${count}) ` : ''}MeshNet`;
 }
 
 function say(text, state) {

@@ -9,18 +9,19 @@ const NamedMost = 3;
 let all = false;
 
 /** @param problems [{ Text, Hosts, Code?, Command? }]; hosts of earlier versions send neither code nor command */
-export function showProblems(problems) {
-  if (!differs(byId('problem-list'), [problems, all])) {
+export function showProblems(problems, isStale) {
+  if (!differs(byId('problem-list'), [problems, all, isStale])) {
     return;
   }
 
-  byId('verdict').textContent = problems.length === 0 ? 'No problems' : plural(problems.length, 'problem');
-  byId('problems').dataset.state = problems.length === 0 ? 'well' : 'broken';
+  const verdict = problems.length === 0 ? 'No problems' : plural(problems.length, 'problem');
+  byId('verdict').textContent = isStale ? 'State unknown: the daemon does not answer' : verdict;
+  byId('problems').dataset.state = problems.length === 0 && !isStale ? 'well' : 'broken';
   const shown = problems.slice(0, all ? undefined : ShownAtFirst).map(problem);
   if (shown.length < problems.length) {
     const more = () => {
       all = true;
-      showProblems(problems);
+      showProblems(problems, isStale);
     };
     shown.push(element('li', {}, element('button', { type: 'button', click: more }, `Show ${problems.length - shown.length} more`)));
   }

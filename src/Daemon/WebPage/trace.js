@@ -62,11 +62,18 @@ export class Trace {
   }
 }
 
-function describe({ Works, Fault, Steps }, from, to) {
+function describe({ Works, Fault, Steps, Halves, Unverified }, from, to) {
   const good = Steps.slice(0, Works ? undefined : Steps.findIndex(step => step.Fault));
   const seen = element('ol', {}, ...good.map(step => element('li', {}, element('strong', {}, `${step.Node}, ${step.Matter}`), ` ${step.Seen}`)));
+  if (Works && Unverified) {
+    return [element('p', {}, `No fault was found, but ${Unverified}.`), seen];
+  }
+
+  // A policy may allow only one direction.
+  const isMutual = Halves.every(half => !half.Own.RefusesPings);
+  const verdict = isMutual ? `${from.Name} and ${to.Name} reach each other.` : `${from.Name} reaches ${to.Name}.`;
   return Works
-    ? [element('p', { class: 'well' }, `${from.Name} and ${to.Name} reach each other.`), seen]
+    ? [element('p', { class: 'well' }, verdict), seen]
     : [element('p', { class: 'broken' }, Fault.What), element('p', { class: 'aside' }, `on ${Fault.Node}`), remedy(Fault), seen];
 }
 

@@ -87,6 +87,17 @@ public static class DoctorProblems
     public static readonly ProblemType<(string nat, string hosts, string advice)> NeedsRelay = new(
         "relay-needed", Severity.Notice, "{nat}; traffic to {hosts} needs a relay", Remedy.Steps("{advice}"));
 
+    public static readonly ProblemType<(string address, string evidence)> ExternalWrong = new(
+        "external-address-unreachable", Severity.Warning,
+        "this host advertises {address}, but the other hosts do not reach it there: {evidence}",
+        Remedy.Steps("set meshnet.advertise-external to this host's public address and restart the daemon; if the "
+            + "address is right, forward and open MeshNet's ports"));
+
+    public static readonly ProblemType<string> ExternalUntested = new(
+        "external-address-untested", Severity.Notice,
+        "this host advertises {address}, which may be wrong: no host at another site reaches it there now",
+        Remedy.Steps("compare it with this host's public address, and run doctor again when such a host has joined"));
+
     public static readonly ProblemType<(string host, string advice)> NoPath = new(
         PathProblems.NoPath, "containers' packets have no path to {host}", Remedy.Steps("{advice}"));
 
@@ -178,6 +189,6 @@ public static class DoctorProblems
     [
         KernelFeature, TableRefused, NoWireGuard, NoSystemd, NoUnit, UnitDisabled, UnitUnordered, UnitHidesMounts, ClockUnsynchronized, ClockOffset, Networkd,
         StaleObjects, FirewallUntested, PortsUntested, PortClosed, NeedsRelay, GossipTcpBlocked, PeerLate, PingsBlocked, NarrowPath, GossipLostInbound,
-        ClientPortUntested, DaemonUnavailable,
+        ClientPortUntested, DaemonUnavailable, ExternalWrong, ExternalUntested,
     ];
 }

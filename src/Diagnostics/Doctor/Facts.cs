@@ -23,6 +23,9 @@ public sealed record MeshFacts(
 
     public ImmutableArray<PortRange> OpenIngress { get; init; } = [];
 
+    /// <inheritdoc cref="StatusReport.External"/>
+    public string? External { get; init; }
+
     public bool IsInMesh => Name.Length > 0;
 
     /// <summary>This host is behind NAT or a firewall.</summary>
@@ -70,6 +73,7 @@ public sealed record MeshFacts(
             [.. await paths.ConfigureAwait(false)])
         {
             OpenIngress = [.. ingress.Where(row => row.Open).Select(row => PortRange.Parse(row.Port)!.Value)],
+            External = status.External,
             Pings = [.. await pings.ConfigureAwait(false)],
         };
 

@@ -43,7 +43,7 @@ public static class NatCheck
         string seenAs = self.PublicAddress.Length > 0 ? $", seen as {self.PublicAddress}" : "";
         return self switch
         {
-            _ when !self.IsOutboundOnly() => "this host is open: the others reach it at its address",
+            _ when !self.IsOutboundOnly() => "this host is open: the others connect to its address",
             { Inbound: "filtered" } => "this host has no NAT, but is behind a firewall that lets only its own connections through",
             { Nat: "cone" } => $"this host is behind a cone NAT{seenAs}, which keeps its public port for all destinations, so hole punching can work",
             { Nat: "symmetric" } => $"this host is behind a symmetric NAT{seenAs}, which takes another public port for each destination, so hole punching fails",

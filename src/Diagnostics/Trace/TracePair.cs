@@ -17,6 +17,6 @@ public sealed record TracePair(NetworkView Network, EndpointView From, EndpointV
     /// <summary>A host's name in messages.</summary>
     public static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();
 
-    private static TraceEnd Show(MeshView view, EndpointView endpoint) =>
+    public static TraceEnd Show(MeshView view, EndpointView endpoint) =>
         new(endpoint.Id.ToString(), NameOf(endpoint), NameOf(view, endpoint.Owner), endpoint.Owner == view.Self, endpoint.Owner.ToString());
 }

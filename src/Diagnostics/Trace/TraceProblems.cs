@@ -101,8 +101,24 @@ public static class TraceProblems
         "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
         Remedy.Inspect("meshnet policy explain {container} {peer} PORT"))
     {
-        Help = "Connections that the policy allows may still work. To test the path, trace to a container on the same host that accepts pings.",
+        Help = "The policy allows this container no port either, so there is no connection to test.",
     };
+
+    public static readonly ProblemType<(string peer, string port, string container)> PortDenied = new(
+        "port-denied", Severity.Critical,
+        "the policy of {peer} denies {port} from {container}",
+        Remedy.Inspect("meshnet policy explain {container} {peer} {port}"))
+    {
+        Help = "That command prints the label `meshnet.allow` that would allow the connection.",
+    };
+
+    public static readonly ProblemType<(string container, string reason)> NotListening = new(
+        "port-not-listening", Severity.Critical, "{container} {reason}",
+        Remedy.Steps("use a port on which the server listens, and let the server listen at 0.0.0.0"));
+
+    public static readonly ProblemType<(string client, string peer, string address, string error)> ConnectionFailed =
+        new("connection-failed", Severity.Critical, "{client} cannot connect to {peer} at {address}: {error}",
+            Remedy.Steps("check that the server listens there, and that no firewall in or before {peer} blocks it"));
 
     public static readonly ProblemType<(string container, int process, string setting)> PingsIgnored = new(
         "pings-ignored", Severity.Warning, "{container} ignores all pings, so the path to it cannot be probed", Remedy.Fix("nsenter -t {process} -n sysctl -w {setting}=0"));
@@ -195,5 +211,6 @@ public static class TraceProblems
         NotRunning, Paused, NoInterface, InterfaceDown, MacChanged, AddressLost, AddressTaken, NoRoute, StaticNeighbour, MtuChanged, PortRules, LinkBroken, PeerWithheld,
         NotReplicated, EntryMissing, VirtualIpRule, PingsDenied, PingsIgnored, ContainerFirewall, ForeignTable, Unexplained, HostSilent, UnderlayDown, RouteRejects,
         NoTunnel, HostFirewallOutbound, StaticNextHop, SenderRefused, ClientNotConfigured, ClientNotConnected, ClientSilent,
+        PortDenied, NotListening, ConnectionFailed,
     ];
 }

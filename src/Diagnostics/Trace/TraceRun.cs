@@ -8,36 +8,75 @@ public static class TraceRun
     /// <summary>A host whose container gets no reply probes all paths for four seconds.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
-    /// <limit of="Management" beyond="the rest are not traced">Containers behind a virtual IP that <c>meshnet trace</c> checks</limit>
+    /// <limit of="Management" beyond="the rest are not traced">Containers of a service that <c>meshnet trace</c> checks</limit>
     private const int BackendsMax = 8;
 
-    /// <summary>The API route for a host's half of the trace.</summary>
-    public static string PathOfHalf(TraceEnd own, TraceEnd peer) => $"trace/{own.Endpoint}/{peer.Endpoint}/half";
-
-    /// <summary>Traces a virtual IP's backends one after the other, up to the first fault.</summary>
-    /// <param name="ask">Requests the half of the first container's host.</param>
-    public static async Task<TraceReport> FollowAsync(TraceEnds ends, Func<TraceEnd, TraceEnd, Task<TraceAnswer>> ask)
+    /// <summary>Traces a service's containers one after the other, up to the first fault.</summary>
+    public static async Task<TraceReport> FollowAsync(
+        TraceEnds ends, ITraceHosts hosts, params IFeatureTrace[] features)
     {
+        if (Array.Find(features, one => one.Name == ends.Feature) is { } feature)
+        {
+            return await feature.FollowAsync(ends, hosts).ConfigureAwait(false);
+        }
+
         List<TraceStep> steps = [];
         List<TraceHalf> halves = [];
-        TraceFault? fault = null;
-        ImmutableArray<TraceEnd> peers = ends.VirtualIp?.Backends ?? [ends.To];
-        for (int index = 0; index < Math.Min(peers.Length, BackendsMax) && fault is null; index++)
+        ImmutableArray<TraceEnd> peers = ends.VirtualIp?.Backends ?? [.. ends.Replicas ?? [ends.To]];
+        string? unverified = ends.Replicas?.Count > BackendsMax ? $"only {BackendsMax} containers were traced" : null;
+        foreach ((int index, TraceEnd peer) in peers.Take(BackendsMax).Index())
         {
-            TraceAnswer[] answers = await Task.WhenAll(ask(ends.From, peers[index]), ask(peers[index], ends.From)).ConfigureAwait(false);
+            TraceAnswer[] answers = await Task.WhenAll(
+                AskAsync(hosts, ends.From, peer), AskAsync(hosts, peer, ends.From)).ConfigureAwait(false);
             if (ends.VirtualIp is { } vip && answers[0].Half is { } half)
             {
                 steps.Add(VirtualIpStep(vip, index, half));
             }
 
-            steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1]));
+            bool isClosed = (answers[1].Half?.Own ?? answers[0].Half?.Peer)?.RefusesPings == true;
+            bool needsPort = isClosed || ends.Port is not null;
+            ConnectionCheck? connection = needsPort && answers.All(one => one.Half is not null)
+                ? await ConnectionCheck.RunAsync(hosts, ends.From, peer, ends.Port, isClosed).ConfigureAwait(false)
+                : null;
+            steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1])
+                .Where(step => Matters(step, isClosed, connection)));
+            steps.AddRange(connection is null ? [] : [connection.Step]);
+            unverified ??= connection?.Unverified;
             halves.AddRange(answers.Select(answer => answer.Half).Skip(index == 0 ? 0 : 1).OfType<TraceHalf>());
-            fault = steps.Where(step => step.Fault is not null)
-                .Select(step => new TraceFault(step.Node, step.Fault!.What, step.Fault.Repair, step.Fault.Command, step.Fault.Code, step.Fault.Inspects))
-                .FirstOrDefault();
+            if (steps.Exists(step => step.Fault is not null))
+            {
+                break;
+            }
         }
 
-        return new(fault is null, fault, ends, [.. steps], [.. halves]);
+        return Report(ends, steps, halves, unverified);
+    }
+
+    public static TraceReport Report(
+        TraceEnds ends, List<TraceStep> steps, List<TraceHalf> halves, string? unverified)
+    {
+        TraceFault? fault = steps.Find(step => step.Fault is not null) is { Fault: { } found } first
+            ? new(first.Node, found.What, found.Repair, found.Command, found.Code, found.Inspects)
+            : null;
+        return new(fault is null, fault, ends, [.. steps], [.. halves]) { Unverified = unverified };
+    }
+
+    /// <summary>A refused ping is no fault if it went the other way, or if a port was tested instead.</summary>
+    /// <param name="isClosed">The destination's policy denies pings from the source.</param>
+    private static bool Matters(TraceStep step, bool isClosed, ConnectionCheck? connection) => step.Fault?.Code switch
+    {
+        string code when code == TraceProblems.PingsDenied.Code => isClosed && connection is null,
+        string code when code == TraceProblems.PingsIgnored.Code => connection is null,
+        string code when code == TraceProblems.ContainerFirewall.Code => connection is not { HasConnected: true },
+        _ => true,
+    };
+
+    private static async Task<TraceAnswer> AskAsync(ITraceHosts hosts, TraceEnd own, TraceEnd peer)
+    {
+        string route = $"trace/{own.Endpoint}/{peer.Endpoint}/half";
+        (TraceHalf? half, string error) =
+            await hosts.AskAsync(own, route, ModelJson.Default.TraceHalf).ConfigureAwait(false);
+        return new(own.Node, half, error);
     }
 
     private static TraceStep VirtualIpStep(TraceVirtualIp vip, int index, TraceHalf client)

@@ -12,11 +12,68 @@ public static class TraceSearch
 
     private const int ListedMax = 10;
 
-    /// <summary>Like <see cref="Find"/>, but the destination may be a virtual IP, by name or address.</summary>
+    /// <summary>Like <see cref="Find"/>, but also for services, virtual IPs, ports and what features know.</summary>
+    /// <param name="to">As <see cref="TraceTarget"/> reads it.</param>
     /// <exception cref="ControlException">As there, or the virtual IP has no backend.</exception>
-    public static TraceEnds FindEnds(MeshView view, string from, string to)
+    public static TraceEnds FindEnds(MeshView view, string from, string to, params IFeatureTrace[] features)
     {
-        Found[] starts = Matches(view, from);
+        TraceTarget target = TraceTarget.Parse(to);
+        bool isContainer = Matches(view, target.Name).Any(found => !found.Endpoint.IsHost);
+        bool isFromHost = from == TraceTarget.ThisHost;
+        foreach (IFeatureTrace feature in isFromHost || !isContainer ? features : [])
+        {
+            if (feature.FindEnds(view, from, target) is { } ends)
+            {
+                return ends;
+            }
+        }
+
+        return isFromHost
+            ? throw ControlException.BadRequest(
+                $"'{target.Name}' is not an ingress port, such as 8000 or HOST:8000. To trace a container, name its "
+                + "client first: meshnet trace web db:5432")
+            : FindContainers(view, from, target.Name) with { Port = target.Port?.ToString() };
+    }
+
+    /// <summary>A container by any of its endpoints; of a service, one container.</summary>
+    public static EndpointView FindOne(MeshView view, string text) =>
+        Sources(view, text).FirstOrDefault()?.Endpoint ?? throw NoPair(view, (text, []), (text, []));
+
+    /// <summary>On each network, one container stands for a service: a local one if there is any.</summary>
+    private static Found[] Sources(MeshView view, string text) =>
+    [
+        .. Matches(view, text).OrderBy(found => (!found.IsServing, found.Endpoint.Owner != view.Self))
+            .DistinctBy(found => found.Network.Id),
+    ];
+
+    /// <returns>Null unless the source shares exactly one network with the destination.</returns>
+    private static TraceEnds? FindReplicas(MeshView view, Found[] starts, string to)
+    {
+        (Found From, Found To)[] pairs = Pairs(starts, Matches(view, to));
+        if (pairs.DistinctBy(pair => pair.From.Network.Id).Count() != 1)
+        {
+            return null;
+        }
+
+        TraceEnds[] all =
+        [
+            .. pairs.GroupBy(pair => pair.To.IsServing).MaxBy(same => same.Key)!
+                .Select(pair => new TracePair(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint).Show(view)),
+        ];
+        return all.Length == 1 ? all[0] : all[0] with { Replicas = [.. all.Select(ends => ends.To)] };
+    }
+
+    private static (Found From, Found To)[] Pairs(Found[] starts, Found[] ends) =>
+    [
+        .. from start in starts
+           from end in ends
+           where start.Network.Id == end.Network.Id && start.Endpoint.Id != end.Endpoint.Id
+           select (start, end),
+    ];
+
+    private static TraceEnds FindContainers(MeshView view, string from, string to)
+    {
+        Found[] starts = Sources(view, from);
         (NetworkView Network, string Name, uint Address)[] reserved =
         [
             .. from network in view.Networks.Values
@@ -28,7 +85,8 @@ public static class TraceSearch
         if (reserved.SelectMany(one => starts.Where(start => start.Network.Id == one.Network.Id), (one, start) => (one, start)).ToArray() is not [var (vip, client)])
         {
             // The errors for a client that is ambiguous or on another network list the backends, which are found by name.
-            return Find(view, from, reserved is [var only] ? $"{only.Name}.{only.Network.Record.Name}" : to).Show(view);
+            return FindReplicas(view, starts, to)
+                ?? Find(view, from, reserved is [var only] ? $"{only.Name}.{only.Network.Record.Name}" : to).Show(view);
         }
 
         ImmutableArray<uint> addresses = new NetworkNames(vip.Network).VirtualIps.FirstOrDefault(one => one.Address == vip.Address)?.Containers ?? [];
@@ -53,13 +111,7 @@ public static class TraceSearch
     {
         Found[] starts = Matches(view, from);
         Found[] ends = Matches(view, to);
-        (Found From, Found To)[] pairs =
-        [
-            .. from start in starts
-               from end in ends
-               where start.Network.Id == end.Network.Id && start.Endpoint.Id != end.Endpoint.Id
-               select (start, end),
-        ];
+        (Found From, Found To)[] pairs = Pairs(starts, ends);
         return pairs switch
         {
             [var pair] => new(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint),
@@ -148,6 +200,9 @@ public static class TraceSearch
     private sealed record Found(NetworkView Network, EndpointView Endpoint, HostLabels Hosts)
     {
         public string Name => TracePair.NameOf(Endpoint);
+
+        public bool IsServing =>
+            Endpoint is { IsOnDeadHost: false, Record.Health: EndpointHealth.None or EndpointHealth.Healthy };
 
         public bool IsCalled(string text) =>
             Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))

@@ -1,6 +1,8 @@
 using MeshNet.Contracts;
 using MeshNet.Linux.Netlink;
 using MeshNet.Messages;
+using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Features.Bridges;
 
@@ -13,8 +15,9 @@ internal static class BridgeRows
            where view.Nodes.ContainsKey(host.Key)
            from bridge in host.Value
            let subnet = bridge.Subnet.ToString()
-           select new BridgeRow(
-               bridge.Name, view.Nodes[host.Key].Name, subnet, string.Join("; ", problems.Where(problem => problem.Subject == subnet).Select(problem => problem.Message))),
+           let name = view.Nodes[host.Key].Name
+           let faults = problems.Where(problem => problem.Subject == subnet || CutsOff(problem, name))
+           select new BridgeRow(bridge.Name, name, subnet, string.Join("; ", faults.Select(fault => fault.Message))),
     ];
 
     /// <exception cref="ControlException">This host has no such bridge.</exception>
@@ -24,4 +27,7 @@ internal static class BridgeRows
         return BridgeKernel.SubnetOf(netlink, name)
             ?? throw ControlException.BadRequest($"this host has no bridge {name} with an IPv4 address: 'ip -4 address' shows what it has");
     }
+
+    private static bool CutsOff(Problem problem, string host) =>
+        problem.Key == (MemberProblems.Unreachable.Code, host) || problem.Key == (PathProblems.NoPath.Code, host);
 }

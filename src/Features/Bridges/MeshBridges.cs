@@ -25,6 +25,6 @@ internal sealed class MeshBridges(IMeshAccess mesh) : IMeshBridges
     {
         Block subnet = BridgeRows.SubnetOf(name);
         await mesh.AskAsync<Acknowledged>(new ExportBridge(name, subnet), cancellation).ConfigureAwait(false);
-        return $"exported {name}: the other hosts reach its containers in {subnet}";
+        return $"exported {name}: other hosts now route {subnet} here; 'meshnet bridge ls' there shows any obstacle";
     }
 }

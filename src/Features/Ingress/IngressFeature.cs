@@ -16,11 +16,12 @@ public static class IngressFeature
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
                 IngressProblems.RangeOverlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
-                IngressProblems.NoListener,
+                IngressProblems.NoListener, IngressTrace.PortFails,
             ]))
     {
         Service = mesh => new MeshIngress(mesh),
         Routes = control => new IngressApi(control),
+        Trace = new IngressTrace(),
         Commands = (root, context) => root.Add(IngressCommand.Create(context)),
         Remove = host =>
         {

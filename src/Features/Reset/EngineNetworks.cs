@@ -9,6 +9,9 @@ public sealed class EngineNetworks(EngineAdapter engine)
     private readonly ImmutableArray<string>.Builder _removed = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder _failures = ImmutableArray.CreateBuilder<string>();
 
+    /// <summary>Docker has, or may have, a network that still needs MeshNet.</summary>
+    public bool HasLeftovers { get; private set; }
+
     /// <summary>The sorted names of the running containers on these networks; empty if the engine is unreachable.</summary>
     public async Task<ImmutableArray<string>> AttachedAsync(CancellationToken cancellation)
     {
@@ -54,10 +57,20 @@ public sealed class EngineNetworks(EngineAdapter engine)
                 await TryAsync($"network {network.Name} of this engine", () => RemoveAsync(network, cancellation)).ConfigureAwait(false);
             }
 
+            foreach (EngineNetwork other in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false))
+            {
+                if (other is { Driver: not EngineNames.Driver, IpamDriver: EngineNames.Driver })
+                {
+                    await TryAsync($"network {other.Name}", () => RemoveIpamOnlyAsync(other.Id, cancellation))
+                        .ConfigureAwait(false);
+                }
+            }
+
             await TryAsync("network docker_gwbridge", RemoveGatewayAsync).ConfigureAwait(false);
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
         {
+            HasLeftovers = true;
             _removed.Add("Docker is unreachable: if it still has meshnet networks, start it and run 'meshnet reset' again, or 'docker network rm' if meshnet is gone");
         }
 
@@ -95,6 +108,23 @@ public sealed class EngineNetworks(EngineAdapter engine)
         await DisconnectAsync(network, _removed, cancellation).ConfigureAwait(false);
         await engine.RemoveNetworkAsync(network.Id, cancellation).ConfigureAwait(false);
         _removed.Add($"removed network {network.Name} from this engine");
+    }
+
+    /// <summary>Another driver's running containers work without MeshNet, so they are not disconnected.</summary>
+    private async Task RemoveIpamOnlyAsync(string id, CancellationToken cancellation)
+    {
+        EngineNetwork? network = await engine.InspectNetworkAsync(id, cancellation).ConfigureAwait(false);
+        if (network is { Attachments.IsEmpty: true })
+        {
+            await RemoveAsync(network, cancellation).ConfigureAwait(false);
+        }
+        else if (network is not null)
+        {
+            HasLeftovers = true;
+            string users = Printable.List([.. network.Attachments.Select(attachment => attachment.ContainerName)]);
+            _removed.Add($"kept the {network.Driver} network {network.Name}, which gets its addresses from MeshNet and "
+                + $"delays each start of Docker by 15 s: stop its containers ({users}), and run 'meshnet reset' again");
+        }
     }
 
     private async Task RemoveGatewayAsync()

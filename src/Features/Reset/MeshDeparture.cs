@@ -32,7 +32,10 @@ public sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string> 
                 },
                 cancellation).ConfigureAwait(false);
             await ReleaseAsync(daemon, [.. own.Where(endpoint => endpoint.Node == name)], cancellation).ConfigureAwait(false);
-            output.WriteLine((await RetryAsync(limit => daemon.PostAsync("/meshnet/leave", limit), cancellation).ConfigureAwait(false)).Message);
+            Answer left = await RetryAsync(limit => LeaveAsync(daemon, limit), cancellation).ConfigureAwait(false);
+
+            // The further lines are about networks that the reset removes.
+            output.WriteLine(left.Message.Split('\n')[0]);
         }
         catch (CliException failure)
         {
@@ -47,6 +50,20 @@ public sealed class MeshDeparture(MeshNetSettings settings, IEnumerable<string> 
                 started.Kill();
                 await started.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Containers that still use the mesh by now are attached by label, unknown to Docker.</summary>
+    private static async Task<Answer> LeaveAsync(DaemonClient daemon, CancellationToken cancellation)
+    {
+        try
+        {
+            return await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
+        }
+        catch (CliException refusal) when (refusal.Reason == "in-use")
+        {
+            await daemon.PostAsync("/meshnet/detach", cancellation).ConfigureAwait(false);
+            throw;
         }
     }
 

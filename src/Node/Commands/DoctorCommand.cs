@@ -37,7 +37,7 @@ public static class DoctorCommand
         EngineAdapter engine = new(docker, TimeProvider.System);
         DoctorRun doctor = new(used, daemon, engine, FeatureList.Doctor);
         Diagnosis[] all = [.. await doctor.RunAsync(cancellation).ConfigureAwait(false)];
-        context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
+        context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(context, output, all));
         string[] failed = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
         if (failed.Length > 0)
         {
@@ -63,19 +63,19 @@ public static class DoctorCommand
             (output, host, all) =>
             {
                 output.WriteLine($"{host}:");
-                Print(output, all);
+                Print(context, output, all);
             },
             cancellation).ConfigureAwait(false);
         AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy));
     }
 
-    private static void Print(TextWriter output, Diagnosis[] all)
+    private static void Print(CliContext context, TextWriter output, Diagnosis[] all)
     {
         foreach (Diagnosis diagnosis in all)
         {
             if (diagnosis.Findings.IsEmpty)
             {
-                output.WriteLine($"ok      {diagnosis.Matter}: {diagnosis.Seen}");
+                output.WriteLine($"ok      {diagnosis.Matter}: {context.Reword(output, diagnosis.Seen)}");
             }
 
             foreach (Finding finding in diagnosis.Findings)
@@ -83,12 +83,13 @@ public static class DoctorCommand
                 output.WriteLine($"{(finding.IsHarmless ? "note  " : "WRONG ")}  {diagnosis.Matter}: {finding.What}{(finding.Code.Length > 0 ? $" [{finding.Code}]" : "")}");
                 if (!finding.Inspects || finding.Repair != finding.Command)
                 {
-                    output.WriteLine($"        fix: {finding.Repair}");
+                    bool isCommand = finding is { Inspects: false, Command.Length: > 0 };
+                    (isCommand ? TerminalWriter.Unwrapped(output) : output).WriteLine($"        fix: {finding.Repair}");
                 }
 
                 if (finding.Inspects)
                 {
-                    output.WriteLine($"        see: {finding.Command}");
+                    TerminalWriter.Unwrapped(output).WriteLine($"        see: {finding.Command}");
                 }
             }
         }

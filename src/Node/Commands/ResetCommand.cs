@@ -64,7 +64,9 @@ public static class ResetCommand
             throw new CliException($"some things could not be removed ({string.Join("; ", failures)}): fix that, then run 'meshnet reset' again");
         }
 
-        output.WriteLine("done: only MeshNet's program and its settings are left on this host");
+        output.WriteLine(networks.HasLeftovers
+            ? "done: MeshNet's state is gone, but Docker may still have networks that need it, as said above"
+            : "done: only MeshNet's program and its settings are left on this host");
     }
 
     private static async Task<ResetReport> RemoveNetworksAsync(

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.Text.Json.Serialization.Metadata;
 using MeshNet.Cli;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Daemon.Control;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Node.Wiring;
 
 namespace MeshNet.Node.Commands;
 
@@ -11,9 +14,18 @@ public static class TraceCommand
 {
     public static Command Create(CliContext context)
     {
-        Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another container or a virtual IP on the same network" };
-        Command command = new("trace", "Trace the path between two containers and name the first fault; exit code 1 if there is one")
+        Argument<string> from = new("FROM")
+        {
+            Description = "A container or service by name, NAME.NETWORK, address or id, on any host; or, alone, an "
+                + "ingress port as PORT or HOST:PORT",
+        };
+        Argument<string?> to = new("TO")
+        {
+            Description = "A container, service or virtual IP on the same network, perhaps with a port as in db:5432 "
+                + "or dns:53/udp; or an ingress port as HOST:PORT",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Command command = new("trace", "Trace a connection and name its first fault; exit code 1 if there is one")
         {
             from,
             to,
@@ -21,7 +33,8 @@ public static class TraceCommand
         };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
-            string[] both = [parsed.GetRequiredValue(from), parsed.GetRequiredValue(to)];
+            string first = parsed.GetRequiredValue(from);
+            string[] both = parsed.GetValue(to) is { } second ? [first, second] : [TraceTarget.ThisHost, first];
             if (both.Any(string.IsNullOrWhiteSpace))
             {
                 throw new CliException("name two containers: 'meshnet endpoint ls' lists them");
@@ -30,39 +43,45 @@ public static class TraceCommand
             using DaemonClient daemon = context.Connect(parsed);
             string pair = string.Join('/', both.Select(Uri.EscapeDataString));
             TraceEnds ends = await daemon.GetAsync($"/meshnet/trace/{pair}", ModelJson.Default.TraceEnds, cancellation).ConfigureAwait(false);
-            TraceReport report = await TraceRun.FollowAsync(ends, (own, peer) => AskAsync(daemon, own, peer, cancellation)).ConfigureAwait(false);
-            context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(output, report));
+            IFeatureTrace[] features = DaemonFeature.TracesOf(FeatureList.All);
+            Hosts hosts = new(daemon, cancellation);
+            TraceReport report = await TraceRun.FollowAsync(ends, hosts, features).ConfigureAwait(false);
+            context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(context, output, report));
             if (report.Fault is { } fault)
             {
-                throw new CliException($"{fault.What} [{fault.Code}]. To {(fault.Inspects ? "see more" : "fix it")}, on {fault.Node}: {fault.Repair}");
+                string purpose = fault.Inspects ? "see more" : "fix it";
+                throw new CliException($"{fault.What} [{fault.Code}]. To {purpose}, on {fault.Node}: {fault.Repair}")
+                {
+                    Command = fault.Command,
+                };
             }
         }));
         return command;
     }
 
-    private static async Task<TraceAnswer> AskAsync(DaemonClient daemon, TraceEnd own, TraceEnd peer, CancellationToken cancellation)
+    private static void Print(CliContext context, TextWriter output, TraceReport report)
     {
-        string half = TraceRun.PathOfHalf(own, peer);
-        // A daemon that has not been restarted since the upgrade sends no id.
-        string host = own.NodeId.Length > 0 ? own.NodeId : own.Node;
-        string path = own.IsHere ? $"/meshnet/{half}" : $"/meshnet/hosts/{Uri.EscapeDataString(host)}/{half}?patience={TraceRun.Timeout.TotalSeconds:0}s";
-        try
+        if (!report.Halves.IsEmpty)
         {
-            return new(own.Node, await daemon.GetAsync(path, ModelJson.Default.TraceHalf, cancellation).ConfigureAwait(false));
+            PrintContainers(output, report);
         }
-        catch (CliException failure)
-        {
-            return new(own.Node, Half: null, failure.Message);
-        }
-    }
-
-    private static void Print(TextWriter output, TraceReport report)
-    {
-        if (report.Halves.IsEmpty)
+        else if (report.Steps is [{ Fault: not null }, ..])
         {
             return;
         }
 
+        // Steps after the first fault usually fail because of it.
+        IEnumerable<string[]> rows = report.Steps.TakeWhile(step => step.Fault is null)
+            .Select(step => new[] { step.Node, step.Matter, context.Reword(output, step.Seen) });
+        Table.Print(output, ["HOST", "PART", "SEEN"], rows);
+        if (report.Works)
+        {
+            output.WriteLine(report.Unverified is { } gap ? $"no fault was found, but {gap}" : "it works");
+        }
+    }
+
+    private static void PrintContainers(TextWriter output, TraceReport report)
+    {
         IEnumerable<string[]> containers = report.Halves.Select(half => Row(half.Network, half.Own, half.Container));
         if (report.Halves is [var only])
         {
@@ -71,15 +90,6 @@ public static class TraceCommand
 
         Table.Print(output, ["CONTAINER", "HOST", "ADDRESS", "MAC", "INTERFACE", "MTU", "NAMES"], containers);
         output.WriteLine();
-        // Steps after the first fault usually fail because of it.
-        Table.Print(
-            output,
-            ["HOST", "PART", "SEEN"],
-            report.Steps.TakeWhile(step => step.Fault is null).Select(step => new[] { step.Node, step.Matter, step.Seen }));
-        if (report.Works)
-        {
-            output.WriteLine("it works");
-        }
     }
 
     /// <param name="container">Null if its host did not answer.</param>
@@ -93,4 +103,26 @@ public static class TraceCommand
         container?.Mtu.ToString(CultureInfo.InvariantCulture) ?? "",
         string.Join(", ", endpoint.Names),
     ];
+
+    private sealed class Hosts(DaemonClient daemon, CancellationToken cancellation) : ITraceHosts
+    {
+        public async Task<(T? Answer, string Error)> AskAsync<T>(TraceEnd at, string route, JsonTypeInfo<T> type)
+            where T : class
+        {
+            // A daemon that has not been restarted since the upgrade sends no id.
+            string host = Uri.EscapeDataString(at.NodeId.Length > 0 ? at.NodeId : at.Node);
+            char separator = route.Contains('?', StringComparison.Ordinal) ? '&' : '?';
+            string path = at.IsHere
+                ? $"/meshnet/{route}"
+                : $"/meshnet/hosts/{host}/{route}{separator}patience={TraceRun.Timeout.TotalSeconds:0}s";
+            try
+            {
+                return (await daemon.GetAsync(path, type, cancellation).ConfigureAwait(false), "");
+            }
+            catch (CliException failure)
+            {
+                return (null, failure.Message);
+            }
+        }
+    }
 }

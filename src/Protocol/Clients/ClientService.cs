@@ -30,13 +30,13 @@ public sealed class ClientService(MeshContext context, EndpointService endpoints
         {
             context.Outbox.Refuse(request, invalid, RefusalCode.Invalid);
         }
-        else if (asked.Networks.FirstOrDefault(name => context.Table.OpenByName(name) is null) is { } unknown)
+        else if (asked.Networks.FirstOrDefault(name => context.Table.OpenByNameOrId(name) is null) is { } unknown)
         {
             context.Outbox.Refuse(request, $"network {unknown} not found: see 'meshnet network ls'", RefusalCode.NotFound);
         }
         else
         {
-            Reserve(request, asked, [.. asked.Networks.Select(name => context.Table.OpenByName(name)!).DistinctBy(network => network.Id)], []);
+            Reserve(request, asked, [.. asked.Networks.Select(name => context.Table.OpenByNameOrId(name)!).DistinctBy(network => network.Id)], []);
         }
     }
 

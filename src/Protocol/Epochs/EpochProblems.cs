@@ -23,8 +23,8 @@ public static class EpochProblems
             + "voters are gone.",
     };
 
-    public static readonly ProblemType<(string host, string id, string remover, string epoch)> HostRemoved = new(
-        "other-host-removed", Severity.Notice, "{host} ({id}) was removed from the mesh by {remover}, in epoch {epoch}", Remedy.None)
+    public static readonly ProblemType<(string host, string id, string remover)> HostRemoved = new(
+        "other-host-removed", Severity.Notice, "{host} ({id}) was removed from the mesh by {remover}", Remedy.None)
     {
         Help = "Somebody ran `meshnet node rm`.",
     };

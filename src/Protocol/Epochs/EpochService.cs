@@ -92,7 +92,7 @@ public sealed class EpochService
     internal void Request(long request, RemoveNodes asked, TokenService tokens) =>
         _removals.Request(request, asked, tokens);
 
-    public EpochReport Report() => _removals.Report();
+    public EpochReport Report() => _removals.Report() with { IsSelfRemoved = Removed is not null };
 
     public bool Receive(NodeId from, IWireMessage message) => _coordinator.Receive(from, message);
 
@@ -186,7 +186,7 @@ public sealed class EpochService
         foreach (Removal removal in Note(epoch).Where(removal => removal.Node != _context.Self))
         {
             _context.Outbox.Announce(
-                EpochProblems.HostRemoved.Raise(removal.Name, (host: removal.Name, id: removal.Node.ToShortString(), remover: removal.By, epoch: $"{removal.Epoch}")));
+                EpochProblems.HostRemoved.Raise(removal.Name, (host: removal.Name, id: removal.Node.ToShortString(), remover: removal.By)));
         }
     }
 

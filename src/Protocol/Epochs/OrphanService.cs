@@ -71,7 +71,8 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
                 yield return _unknownGrantees.TryGetValue(other.Node, out NodeId[]? unknown)
                     ? $"the reset of {string.Join(" and ", unknown.Select(host => host.ToShortString()))}, which got addresses from {other.Name} and never reached this host "
                         + $"(see 'meshnet node ls --all' on {other.Name}; after the reset, run {command} here)"
-                    : $"the withdrawal of {other.Name} ({command} if it is off for good)";
+                    : $"the withdrawal of {other.Name}, which is its confirmation that it has stopped using its "
+                        + $"addresses ({command} if it is off for good)";
             }
         }
 
@@ -128,7 +129,7 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
         }
 
         context.Journal.Put(RecordKey.OrphansAdopted(removal.Node), []);
-        context.Outbox.Tell($"this host has taken over the addresses and networks of {removal.Name}, which epoch {removal.Epoch} removed");
+        context.Outbox.Tell($"this host has taken over the addresses and networks of {removal.Name}, which was removed");
     }
 
     private OrphanedAllocations OrphansOf(NodeId removed)

@@ -221,12 +221,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         string successor = context.Table.NameOf(context.Epochs.SuccessorOf(removal));
         if (logs.IsSettled(target.Node))
         {
-            return $"{target.Name} was removed (epoch {removal.Epoch}), and {successor} has taken over its addresses and networks";
+            return $"{target.Name} was removed, and {successor} has taken over its addresses and networks";
         }
 
         string[] missing = [.. orphans.WaitsFor(removal)];
         string when = missing.Length == 0 ? "" : $" after {string.Join(", ", missing)}";
-        return $"{target.Name} was removed (epoch {removal.Epoch}); {successor} takes over its addresses and networks{when}";
+        return $"{target.Name} was removed; {successor} takes over its addresses and networks{when}";
     }
 
     private IEnumerable<string> Admitted(RemovalTarget target) =>

@@ -26,7 +26,7 @@ public sealed class WithdrawalService(MeshContext context, EndpointService endpo
     {
         if (Reason is null && context.Epochs.Removals.TryGetValue(context.Self, out Removal? removal))
         {
-            Withdraw($"by {removal.By}, in epoch {removal.Epoch}");
+            Withdraw($"by {removal.By}");
         }
     }
 

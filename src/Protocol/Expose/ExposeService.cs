@@ -25,7 +25,7 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
 
     public void Expose(long request, ExposeNetwork asked)
     {
-        if (context.Table.OpenByName(asked.NetworkName) is not { } network)
+        if (context.Table.OpenByNameOrId(asked.NetworkName) is not { } network)
         {
             RefuseUnknown(request, asked.NetworkName);
             return;
@@ -53,8 +53,9 @@ public sealed class ExposeService(MeshContext context, EndpointService endpoints
     /// <summary>Also finds a network that has since lost its name to another (R16).</summary>
     public void Unexpose(long request, UnexposeNetwork asked)
     {
-        OwnEndpoint[] found = [.. Own.Where(own => context.Table.Network(own.Network) is { } network && NameComparer.AreOne(network.Record.Name, asked.NetworkName))];
-        if (found.Length == 0 && context.Table.OpenByName(asked.NetworkName) is null)
+        string name = context.Table.OpenByNameOrId(asked.NetworkName)?.Record.Name ?? asked.NetworkName;
+        OwnEndpoint[] found = [.. Own.Where(own => context.Table.Network(own.Network) is { } network && NameComparer.AreOne(network.Record.Name, name))];
+        if (found.Length == 0 && context.Table.OpenByNameOrId(asked.NetworkName) is null)
         {
             RefuseUnknown(request, asked.NetworkName);
             return;

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Networks;
+
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>Builds the ownership report of an address space.</summary>
@@ -13,7 +15,8 @@ internal static class AddressSpaceReporter
         }
 
         NetworkView? ipamOnlyNetwork = Block.TryParse(asked.NetworkName, out Block subnet) ? context.Table.IpamOnly(subnet) : null;
-        if ((ipamOnlyNetwork ?? context.Table.OpenByName(asked.NetworkName)) is not { } network)
+        NetworkView? named = ipamOnlyNetwork ?? context.Table.OpenByName(asked.NetworkName);
+        if ((named ?? context.Table.Networks.ById(asked.NetworkName)) is not { } network)
         {
             return new Refused($"network {asked.NetworkName} not found: see 'meshnet network ls'", RefusalCode.NotFound);
         }

@@ -18,6 +18,11 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
         {
             context.Outbox.Refuse(request, reason, RefusalCode.Quarantined);
         }
+        else if (context.Replicas.HasLeft(context.Self) && asked is UnbindNetwork)
+        {
+            // The networks end with the mesh's last host, and their removal from its Docker is no fault.
+            context.Outbox.Reply(request, Acknowledged.Instance);
+        }
         else if (context.Replicas.HasLeft(context.Self) && !isQuestion && asked is not LeaveMesh)
         {
             context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);

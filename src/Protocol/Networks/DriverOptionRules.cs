@@ -18,7 +18,7 @@ public static class DriverOptionRules
         new(
             ["vni", "vxlanid_list", "com.docker.network.driver.overlay.vxlanid_list"],
             null,
-            "meshnet assigns VNIs itself, so that none is used twice: leave it out"),
+            "meshnet assigns VNIs itself, so that no VXLAN network number is used twice: leave it out"),
         new(["parent"], null, "it belongs to the drivers macvlan and ipvlan, which can be used with --ipam-driver meshnet as well"),
         new(["macvlan_mode"], null, "it belongs to the driver macvlan, which can be used with --ipam-driver meshnet as well"),
         new(["ipvlan_mode"], null, "it belongs to the driver ipvlan, which can be used with --ipam-driver meshnet as well"),

@@ -245,7 +245,7 @@ public sealed class NetworkService(
 
     public void Close(long request, CloseNetwork asked)
     {
-        if (context.Table.OpenByName(asked.Name) is not { } network)
+        if (context.Table.OpenByNameOrId(asked.Name) is not { } network)
         {
             context.Outbox.Reply(request, new Refused($"network {asked.Name} not found: see 'meshnet network ls'", RefusalCode.NotFound));
             return;

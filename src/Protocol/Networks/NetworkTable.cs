@@ -141,6 +141,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>The open network of this name, ignoring case; of several, the winner.</summary>
     public NetworkView? OpenByName(string name) => ViewsOf(_index.Named(name)).OpenByName(name);
 
+    /// <summary>For a command's argument. A name wins over an id.</summary>
+    public NetworkView? OpenByNameOrId(string text) => OpenByName(text) ?? Networks.WhereOpen().ById(text);
+
     /// <summary>The open network whose subnet overlaps, if there is one.</summary>
     public NetworkView? OpenOverlapping(Block subnet) => Overlapping(subnet).FirstOrDefault(network => !network.Closing);
 

@@ -75,7 +75,7 @@ public sealed class DriverRefusalTests : DriverTestKit
         Prepare(2);
 
         Refused refused = Assert.IsType<Refused>(Prepare(6, twin));
-        Assert.Contains("network twin has the same VNI, 4097, as network demo", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("(VXLAN network number), 4097, as network demo", refused.Reason, StringComparison.Ordinal);
 
         _driver.Tell(new RemoveLink(Mesh.Demo, Mesh.Endpoint(2)), TestActor);
         ExpectMsg(Acknowledged.Instance);

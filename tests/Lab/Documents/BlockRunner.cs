@@ -69,7 +69,8 @@ internal sealed class BlockRunner(DockerLab lab)
     }
 
     /// <summary>On a dumb terminal, .NET prints no escape codes.</summary>
-    private static string OnTerminal(string command) => $"TERM=dumb script -qec '{command.Replace("'", @"'\''", StringComparison.Ordinal)}' /dev/null";
+    private static string OnTerminal(string command) =>
+        $"TERM=dumb script -qec 'stty cols 100; {command.Replace("'", @"'\''", StringComparison.Ordinal)}' /dev/null";
 
     private static async Task<CommandResult> Shell(LabHost host, string script, string input = "") =>
         await host.Exec(Command.DefaultTimeout, ["sh", "-ec", Prelude + script], input) with { Command = script };

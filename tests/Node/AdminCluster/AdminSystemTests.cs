@@ -106,6 +106,24 @@ public sealed class AdminSystemTests : IAsyncLifetime
         Assert.Contains("\"ready\"", await answer, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_question_does_not_wait_for_the_handshake_of_a_link_that_was_opened_to_a_stopped_daemon()
+    {
+        AdminHost asking = await StartAsync(First);
+        TaskCompletionSource opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _wires.Tap = (_, frame) => (frame.Kind == ClusterFrameKind.End ? ended : opened).TrySetResult();
+        Task<string> earlier = AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status"));
+        await opened.Task.WaitAsync(Timeout);
+
+        Task<string> later = AskAsync(asking, Second, 200, HostQuestion.Get("/meshnet/status"));
+
+        // The handshake's own timeout is 3 s.
+        await ended.Task.WaitAsync(TimeSpan.FromSeconds(2.5));
+        await StartAsync(Second);
+        await Task.WhenAll(earlier, later);
+    }
+
     /// <summary>The timeouts lie so close together that some of them end while a retry of the lookup is due.</summary>
     [Fact]
     public async Task A_question_to_a_silent_host_ends_whenever_its_timeout_falls()

@@ -141,6 +141,8 @@ internal sealed class FakeControl
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
 
+    public Task<string> DetachLabelledAsync(CancellationToken cancellation) => Record("detach");
+
     public Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation) => Record($"remove {string.Join(' ', command.Nodes)}");
 
     public Task<string> JoinLineAsync(CancellationToken cancellation) => Task.FromResult("echo MNET1-… | meshnet join --token - 192.0.2.10");

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using MeshNet.Architecture.Tests;
+using MeshNet.Cli;
 using MeshNet.Cli.Hosts;
 using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
@@ -179,6 +180,54 @@ public sealed class TerminalOutputTests : IDisposable
             text => Assert.Contains("removal of cloud", text, StringComparison.Ordinal),
             text => Assert.Contains("unreachable ones (office)", text, StringComparison.Ordinal));
         Assert.Empty(LeaveObstacles.Of([s_home, s_office with { Status = "dead" }], [], new(1, 3, [])));
+    }
+
+    [Theory]
+    [InlineData("stauts", "'meshnet' has no command 'stauts'. Did you mean 'meshnet status'?")]
+    [InlineData("hosts", "Did you mean 'meshnet node ls'?")]
+    [InlineData("node lst", "Did you mean 'meshnet node ls'?")]
+    [InlineData("network delete demo", "Did you mean 'meshnet network rm'?")]
+    [InlineData("expose demo", "Did you mean 'meshnet network expose'?")]
+    [InlineData("status --jsno", "has no option '--jsno'. Did you mean 'meshnet status --json'?")]
+    [InlineData("xyzzy", "has no command 'xyzzy'.")]
+    public void A_mistyped_command_gets_two_lines_with_a_suggestion(string line, string expected)
+    {
+        using StringWriter error = new();
+
+        Assert.True(UsageErrors.Report(CommandTree.Create().Parse(line), error));
+
+        string[] lines = error.ToString().TrimEnd().Split('\n');
+        Assert.Equal(2, lines.Length);
+        Assert.EndsWith(expected, lines[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("node list")]
+    [InlineData("ingress list --all")]
+    [InlineData("network")]
+    [InlineData("trace --help")]
+    public void An_alias_or_a_request_for_help_is_no_usage_error(string line) =>
+        Assert.False(UsageErrors.Report(CommandTree.Create().Parse(line), TextWriter.Null));
+
+    [Fact]
+    public void A_long_line_wraps_between_words_below_its_column_and_keeps_a_command_whole() => Assert.Equal(
+        [
+            "problem:    the host's packets are lost",
+            "            on their way: run",
+            "            'meshnet doctor --all'.",
+        ],
+        WordWrap.Lines("problem:    the host's packets are lost on their way: run 'meshnet doctor --all'.", 40));
+
+    [Fact]
+    public async Task Init_tells_a_person_the_next_steps_and_gives_a_script_only_the_join_command()
+    {
+        _answers["/meshnet/init"] = """{"Message":"meshnet join\n# a note"}""";
+
+        string[] read = await RunAsync(isTerminal: true, "init");
+
+        Assert.Equal(["Created a mesh, with this host as its first member.", "Note: a note"], read[..2]);
+        Assert.Contains("  meshnet join", read);
+        Assert.Equal(["meshnet join"], await RunAsync(isTerminal: false, "init"));
     }
 
     private void Answer(StatusReport status) => _answers["/meshnet/status"] = JsonSerializer.Serialize(status, ModelJson.Default.StatusReport);

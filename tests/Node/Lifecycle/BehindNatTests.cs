@@ -93,6 +93,19 @@ public sealed class BehindNatTests : DaemonTest
     }
 
     [Fact]
+    public async Task The_join_does_not_name_a_tunnel_that_has_not_answered()
+    {
+        PeerStatus silent = new(PathKind.None, IsTunnelled: true);
+        _world.Node.Answers[typeof(GetPaths)] =
+            () => Sites.Paths with { Peers = Sites.Paths.Peers.SetItem(Sites.Office.Id, silent) };
+        await using NodeDaemon daemon = _world.Start();
+
+        string joined = await daemon.JoinAsync(Join, default);
+
+        Assert.Contains("WireGuard to cloud; clear to neighbour; none yet to office", joined, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_token_leads_to_the_relays_first_and_an_invitation_names_an_open_host()
     {
         await using NodeDaemon daemon = await JoinedAsync();

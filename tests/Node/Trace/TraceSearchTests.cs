@@ -67,6 +67,38 @@ public sealed class TraceSearchTests
     public void A_virtual_ip_without_backends_says_how_to_get_one() => Assert.Contains(
         "--network yard --network-alias shop", Assert.Throws<ControlException>(() => TraceSearch.FindEnds(WithService(), "web", "10.0.0.200")).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("db", "db", "")]
+    [InlineData("db:5432", "db", "5432/tcp")]
+    [InlineData("dns.demo:53%2FUDP", "dns.demo", "53/udp")]
+    [InlineData("fd00::53", "fd00::53", "")]
+    [InlineData("[fd00::2]:80", "fd00::2", "80/tcp")]
+    [InlineData(":8000", "", "8000/tcp")]
+    public void A_destination_may_have_a_port(string text, string name, string port) =>
+        Assert.Equal((name, port), (TraceTarget.Parse(text).Name, $"{TraceTarget.Parse(text).Port}"));
+
+    [Fact]
+    public void Any_destination_is_resolved_or_refused_with_a_reason()
+    {
+        string[] parts = ["redis", "host2", ":", "[", "]", "/", "%2F", "udp", "0", "80", "65536", "-", "é", "\0", ""];
+        Random random = new(1);
+        for (int round = 0; round < 2000; round++)
+        {
+            string text = string.Concat(random.GetItems(parts, 1 + (round % 5)));
+            Exception? thrown = Record.Exception(() => TraceSearch.FindEnds(View, "cache", text));
+            Assert.True(thrown is null or ControlException, $"{text}: {thrown}");
+        }
+    }
+
+    [Fact]
+    public void A_service_is_all_its_containers_as_a_destination_and_a_local_one_as_a_source()
+    {
+        MeshView view = WithService(Endpoint(0x12, Node2, "one", 12, "api"), Endpoint(0x13, Node1, "two", 13, "api"));
+
+        Assert.Equal(["one", "two"], TraceSearch.FindEnds(view, "web", "api:80").Replicas!.Select(end => end.Name));
+        Assert.Equal("two", TraceSearch.FindEnds(view, "api", "web").From.Name);
+    }
+
     private static MeshView WithService(params EndpointView[] backends)
     {
         (NetworkId id, NetworkView network) = Network(1, "yard", [Endpoint(0x11, Node1, "web", 11), .. backends]);

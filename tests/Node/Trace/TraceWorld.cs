@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Linux.Firewall;
@@ -57,8 +58,7 @@ internal sealed class TraceWorld : IDisposable
     {
         (TraceEnd client, TraceEnd backend) = (new("1", "web", "host1", IsHere: true), new("2", "redis", "host2", IsHere: false));
         TraceHalf[] halves = await TraceHost.ReadAsync(End(0), End(1));
-        return await TraceRun.FollowAsync(
-            new("demo", client, backend, new(virtualIp, [backend])), (own, _) => Task.FromResult(new TraceAnswer(own.Node, halves[own.IsHere ? 0 : 1])));
+        return await TraceRun.FollowAsync(new("demo", client, backend, new(virtualIp, [backend])), new Halves(halves));
     }
 
     public void Dispose()
@@ -89,5 +89,11 @@ internal sealed class TraceWorld : IDisposable
         OverlayLink link = TwoHosts.Local(side);
         string name = side == 0 ? "web" : "redis";
         return new(name, $"host{side + 1}", _lab.Vtep(side).ToString(), Ipv4.ToText(link.Address), link.Mac.ToString(), [name], "");
+    }
+
+    private sealed class Halves(TraceHalf[] halves) : ITraceHosts
+    {
+        public Task<(T? Answer, string Error)> AskAsync<T>(TraceEnd at, string route, JsonTypeInfo<T> type)
+            where T : class => Task.FromResult((halves[at.IsHere ? 0 : 1] as T, ""));
     }
 }

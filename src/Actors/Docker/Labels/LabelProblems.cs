@@ -10,9 +10,12 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<(string container, string reason)> Ignored = new(
-        "label-ignored", Severity.Warning, "container {container}: {reason} (recreate it with other labels)", Remedy.Fix("docker rm -f {container}"))
+        "label-ignored", Severity.Warning, "container {container}: {reason} (recreate it with other labels)",
+        Remedy.Inspect("docker inspect {container}"))
     {
-        Help = "The container is attached, but a label is unknown or one of its entries is invalid. Remove the container and create it again.",
+        MessageHasAdvice = true,
+        Help = "The container has its networks, but a label is unknown or has no effect. Correct the label and create "
+            + "the container again, for example with `docker compose up -d`.",
     };
 
     public static readonly ProblemType<(string container, string reason)> AttachFailed = new(

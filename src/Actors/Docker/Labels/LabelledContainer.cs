@@ -45,8 +45,16 @@ internal sealed class LabelledContainer(LabelTarget target)
 
     public LabelStatus Status => new(Name, Request.NetworkName, Address, StateName, Error);
 
-    private ProblemType<(string container, string reason)> ErrorType =>
-        Request.Error.Length > 0 ? LabelProblems.Invalid : HasFailed ? LabelProblems.AttachFailed : LabelProblems.Ignored;
+    private ProblemType<(string container, string reason)> ErrorType => this switch
+    {
+        { Request.Error.Length: > 0 } when Target.IsBare || NamesNetwork => LabelProblems.Invalid,
+        { HasFailed: true } => LabelProblems.AttachFailed,
+        _ => LabelProblems.Ignored,
+    };
+
+    /// <summary>Without such a label, misspelt or not, the container has all the networks that it asked for.</summary>
+    private bool NamesNetwork =>
+        Request.Labels.Keys.Any(key => LabelNames.IsOurs(key) && LabelNames.Nearest(key) == EngineNames.NetworkLabel);
 
     private string StateName => State switch
     {

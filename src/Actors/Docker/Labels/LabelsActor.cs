@@ -22,6 +22,7 @@ internal sealed class LabelsActor : WorkQueueActor
     private IDisposable? _watch;
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
+    private bool _isDetached;
     private ImmutableArray<LabelStatus> _reported = [];
 
     public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -40,6 +41,7 @@ internal sealed class LabelsActor : WorkQueueActor
         Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ => { });
         Receive<MeshView>(OnView);
+        Receive<DetachLabelled>(_ => OnDetach());
         Receive<AttachDone>(OnAttached);
         Receive<ReleaseDone>(OnReleased);
         Receive<Terminated>(OnTerminated);
@@ -49,6 +51,7 @@ internal sealed class LabelsActor : WorkQueueActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<DetachLabelled>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
         WatchStarts();
     }
@@ -162,6 +165,15 @@ internal sealed class LabelsActor : WorkQueueActor
         }
     }
 
+    private void OnDetach()
+    {
+        _isDetached = true;
+        foreach (LabelledContainer container in _containers.Values)
+        {
+            Release(container);
+        }
+    }
+
     private void OnAttached(AttachDone done)
     {
         if (!_containers.TryGetValue(done.ContainerId, out LabelledContainer? container) || !Sender.Equals(container.RequestActor))
@@ -252,6 +264,16 @@ internal sealed class LabelsActor : WorkQueueActor
             Fail(container, container.Request.Error);
             return;
         }
+
+        if (_isDetached)
+        {
+            _starts.ResumeProcess(container.Id);
+            Queue.Remove(container.Id);
+            container.HasFailed = true;
+            Fail(container, "'meshnet reset --leave' has detached it: finish the reset, or restart the daemon");
+            return;
+        }
+
         Queue.Start(container.Id);
         Enter(container, LabelState.Attaching, container.Error);
         ProcessSearch? process = container.Search = starting || _starts.IsWaiting(container.Id) ? _starts.Take(container.Id) : null;
@@ -444,3 +466,6 @@ internal sealed class LabelsActor : WorkQueueActor
 
     private sealed record Unseen(string Id);
 }
+
+/// <summary>On the event stream: release all labelled containers and attach no more, so the host can leave.</summary>
+public sealed record DetachLabelled;

@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using MeshNet.Contracts;
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Ingress;
+using MeshNet.Messages;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Diagnostics.Trace;
+
+/// <summary>Tests the ends of a connection that are on this host: the client's handshake, the server's socket.</summary>
+/// <param name="findProcess">Returns a process of a container; 0 if it has none.</param>
+public sealed class ConnectionProbe(
+    MeshView view, IEnumerable<IFeatureTrace> features, Func<string, Task<int>> findProcess)
+{
+    /// <summary>Leaves time for one repeated SYN.</summary>
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
+
+    /// <param name="from">A container, or this host's id.</param>
+    /// <param name="to">A container, or a destination that a feature knows.</param>
+    /// <param name="port">Empty for one that the policy allows.</param>
+    /// <exception cref="ControlException">An argument is unknown, or a container has just ended.</exception>
+    public async Task<TraceConnection> RunAsync(string from, string to, string port)
+    {
+        try
+        {
+            PortRange? given = port.Length > 0 ? TraceTarget.ParsePort(port) : null;
+            foreach (IFeatureTrace feature in features)
+            {
+                if (given is { } one && feature.TryFindAddress(view, to, one, out IPAddress? address))
+                {
+                    return await ToAddressAsync(from, address, one).ConfigureAwait(false);
+                }
+            }
+
+            return await ToContainerAsync(TraceSearch.Find(view, from, to), given).ConfigureAwait(false);
+        }
+        catch (IOException refusal)
+        {
+            throw ControlException.Unavailable($"the connection cannot be tested: {refusal.Message}", refusal);
+        }
+    }
+
+    private static async Task<TraceConnection> ConnectAsync(TraceConnection known, int process, IPEndPoint server)
+    {
+        using ContainerSide client = ContainerSide.Open(process);
+        using Socket socket = client.Namespace.CreateSocket(server.AddressFamily, SocketType.Stream);
+        using CancellationTokenSource limit = new(s_timeout);
+        TraceConnection tried = known with { Address = $"{server}" };
+        long began = Stopwatch.GetTimestamp();
+        try
+        {
+            await socket.ConnectAsync(server, limit.Token).ConfigureAwait(false);
+            return tried with { Milliseconds = Stopwatch.GetElapsedTime(began).TotalMilliseconds };
+        }
+        catch (SocketException failure)
+        {
+            return tried with { Error = failure.Message.ToLowerInvariant() };
+        }
+        catch (OperationCanceledException)
+        {
+            return tried with { Error = $"no answer within {s_timeout.TotalSeconds:0} s" };
+        }
+    }
+
+    /// <summary>The ports of the server's rules, those in use first, and of those TCP, which can be tested.</summary>
+    private static IEnumerable<PortRange> Candidates(EndpointView server, int process)
+    {
+        PortRange[] ruled =
+        [
+            .. (server.Record.Allow ?? []).Where(rule => rule.Protocol.Length > 0)
+                .OrderBy(rule => rule.Protocol != "tcp")
+                .Select(rule => rule.Ports),
+        ];
+        IEnumerable<PortRange> used =
+            from protocol in ruled.Select(ports => ports.Protocol).Distinct()
+            where process != 0
+            from socket in ListeningSockets.Of(process, protocol).OrderBy(one => one.Port)
+            where !IPAddress.IsLoopback(socket.Address)
+            select new PortRange(protocol, (ushort)socket.Port, (ushort)socket.Port);
+        return used.Concat(ruled.Select(ports => ports with { Last = ports.First }));
+    }
+
+    private async Task<TraceConnection> ToContainerAsync(TracePair pair, PortRange? given)
+    {
+        NetworkPolicy policy = new(pair.Network);
+        int server = await ProcessOfAsync(pair.To).ConfigureAwait(false);
+        PortRange port = given ?? Candidates(pair.To, server).FirstOrDefault(IsAllowed);
+        if (port == default)
+        {
+            return new("", Allowed: false);
+        }
+
+        IPAddress address = IPAddress.Parse(pair.Network.Record.TextOf(pair.To.Address));
+        TraceConnection known = new($"{port}", IsAllowed(port));
+        if (server != 0 && port.Protocol != "sctp")
+        {
+            ImmutableArray<IPEndPoint> sockets = ListeningSockets.Of(server, port.Protocol);
+            known = known with { ListenerError = ListeningSockets.FindMismatch(sockets, port, address) };
+        }
+
+        int client = port.Protocol == "tcp" ? await ProcessOfAsync(pair.From).ConfigureAwait(false) : 0;
+        return client == 0 ? known : await ConnectAsync(known, client, new(address, port.First)).ConfigureAwait(false);
+
+        bool IsAllowed(PortRange one) =>
+            policy.AllowsAll(pair.From, pair.To) || policy.RuleFor(pair.From, pair.To, one.Protocol, one.First) != null;
+    }
+
+    private async Task<TraceConnection> ToAddressAsync(string from, IPAddress? address, PortRange port)
+    {
+        TraceConnection known = new($"{port}", Allowed: true);
+        int client = from == $"{view.Self}"
+            ? Environment.ProcessId
+            : await ProcessOfAsync(TraceSearch.FindOne(view, from)).ConfigureAwait(false);
+        return client == 0 || address is null || port.Protocol != "tcp"
+            ? known
+            : await ConnectAsync(known, client, new(address, port.First)).ConfigureAwait(false);
+    }
+
+    private Task<int> ProcessOfAsync(EndpointView end) => end.Owner == view.Self && end.Record.ContainerId.Length > 0
+        ? findProcess(end.Record.ContainerId)
+        : Task.FromResult(0);
+}

@@ -1,0 +1,29 @@
+using MeshNet.Contracts;
+using MeshNet.Messages;
+
+namespace MeshNet.Diagnostics.Trace;
+
+/// <summary>A trace's destination as a user writes it: "db", "db:5432", "[fd00::2]:53/udp" or ":8000".</summary>
+/// <param name="Name">Empty for an ingress port of this host.</param>
+public sealed record TraceTarget(string Name, PortRange? Port)
+{
+    /// <summary>Stands for the source of a trace that starts at this host instead of in a container.</summary>
+    public const string ThisHost = "@";
+
+    /// <exception cref="ControlException">What follows the colon is not one port.</exception>
+    public static TraceTarget Parse(string text)
+    {
+        // ASP.NET Core leaves a slash in a route's value escaped.
+        text = text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+        int colon = text.LastIndexOf(':');
+        bool hasPort = colon >= 0 && (colon == text.IndexOf(':', StringComparison.Ordinal) || text[colon - 1] == ']');
+        return hasPort
+            ? new(text[..colon].Trim('[', ']'), ParsePort(text[(colon + 1)..]))
+            : new(text.Trim('[', ']'), null);
+    }
+
+    /// <exception cref="ControlException">The text is not one port.</exception>
+    public static PortRange ParsePort(string text) => PortRange.ParseLabel(text) is { Count: 1 } port
+        ? port
+        : throw ControlException.BadRequest($"'{text}' is not a port: write it like db:5432 or dns:53/udp");
+}

@@ -1,0 +1,126 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Ingress;
+using MeshNet.Messages;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Features.Ingress;
+
+/// <summary>Traces a connection to an ingress port of a host.</summary>
+internal sealed class IngressTrace : IFeatureTrace
+{
+    public static readonly ProblemType<(string port, string host, string reason)> PortFails = new(
+        "ingress-port-fails",
+        Severity.Critical,
+        "ingress port {port} on {host} {reason}",
+        Remedy.Inspect("meshnet ingress ls --all"))
+    {
+        Help = "Only `meshnet trace` reports this. The status of that host, or of the container's, has the remedy.",
+    };
+
+    public string Name => "ingress";
+
+    /// <exception cref="ControlException">No service has the port.</exception>
+    private static IngressService FindService(MeshView view, PortRange port)
+    {
+        IngressServices services = new();
+        services.Follow(view);
+        return services.All.FirstOrDefault(service => service.Ports.Contains(port))
+            ?? throw ControlException.NotFound($"{port} is not an ingress port: see 'meshnet ingress ls'");
+    }
+
+    /// <param name="name">A host's name, address or id; empty for this host.</param>
+    private static NodeId? FindHost(MeshView view, string name) => name is "" or "localhost" ? view.Self : view.Nodes
+        .Where(host => IngressService.IsNamed(host.Value, name)
+            || $"{host.Value.Vtep}" == name
+            || host.Key.ToShortString() == name
+            || $"{host.Key}" == name)
+        .Select(host => (NodeId?)host.Key)
+        .FirstOrDefault();
+
+    public bool TryFindAddress(MeshView view, string destination, PortRange port, out IPAddress? address)
+    {
+        NodeId[] hosts = [.. view.Nodes.Keys.Where(host => $"{host}" == destination)];
+        address = hosts is [NodeId entry] ? AddressOf(view, entry, FindService(view, port).Ports) : null;
+        return hosts.Length > 0;
+    }
+
+    public TraceEnds? FindEnds(MeshView view, string from, TraceTarget target)
+    {
+        if (target.Port is null && PortRange.ParseLabel(target.Name) is { Count: 1 } alone)
+        {
+            target = new("", alone);
+        }
+
+        if (target.Port is not { } port || FindHost(view, target.Name) is not { } entry)
+        {
+            return null;
+        }
+
+        IngressService service = FindService(view, port);
+        TraceEnd start = from == TraceTarget.ThisHost
+            ? EndAt(view, view.Self)
+            : TracePair.Show(view, TraceSearch.FindOne(view, from));
+        string network = view.Networks[service.Members[0].Network].Record.Name;
+        return new(network, start, EndAt(view, entry)) { Port = $"{port}", Feature = Name };
+    }
+
+    /// <summary>The entry host connects to its own port first, which tells a fault behind it from one before.</summary>
+    public async Task<TraceReport> FollowAsync(TraceEnds ends, ITraceHosts hosts)
+    {
+        TraceEnd entry = ends.To;
+        (IngressRow[]? rows, string error) =
+            await hosts.AskAsync(entry, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
+        PortRange port = TraceTarget.ParsePort(ends.Port!);
+        IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
+        string state = row?.Error ?? "is not known there";
+        Problem? fault = state switch
+        {
+            _ when rows is null => TraceProblems.HostSilent.Raise(entry.Node, ("", entry.Node, error)),
+            "" => null,
+            _ => PortFails.Raise(entry.Node, (row?.Port ?? $"{port}", entry.Node, state)),
+        };
+        string seen = row is null ? "" : $"service {row.Service}: {Printable.List(row.Containers)}";
+        List<TraceStep> steps = [TraceStep.Of(entry.Node, $"ingress port {port}", seen, fault)];
+        string? unverified = row?.Unverified;
+        foreach (TraceEnd client in new[] { entry, ends.From }.Distinct().TakeWhile(_ => steps[^1].Fault is null))
+        {
+            (TraceConnection? attempt, string silence) =
+                await ConnectionCheck.AskAsync(hosts, client, client, entry, ends.Port).ConfigureAwait(false);
+            ConnectionCheck check = ConnectionCheck.Of(client, entry, ends.Port!, attempt, silence);
+            steps.Add(check.Step);
+            unverified ??= check.Unverified;
+        }
+
+        return TraceRun.Report(ends, steps, [], unverified);
+    }
+
+    /// <returns>Null for a host behind NAT, whose address may be that of another machine at this site.</returns>
+    private static IPAddress? AddressOf(MeshView view, NodeId host, PortRange ingress)
+    {
+        IPAddress advertised = view.Nodes[host].Vtep;
+        if (host != view.Self)
+        {
+            HostPaths paths = new(view);
+            return paths.IsOpen(host) || paths.IsPlain(view.Self, host) ? advertised : null;
+        }
+
+        // The settings may open the port only at some addresses. Behind 1:1 NAT, the host lacks its advertised one.
+        using ContainerSide own = ContainerSide.Open(Environment.ProcessId);
+        IEnumerable<IPAddress> addresses = own.Netlink.Addresses.List().Select(one => one.Address)
+            .Where(one => one.AddressFamily == advertised.AddressFamily && !IPAddress.IsLoopback(one))
+            .OrderBy(one => !one.Equals(advertised));
+        return ListeningSockets.Of(Environment.ProcessId, ingress.Protocol)
+            .Where(one => ingress.Contains(ingress.Protocol, (ushort)one.Port) && !ListeningSockets.IsWildcard(one))
+            .Select(one => one.Address)
+            .Concat(addresses)
+            .FirstOrDefault();
+    }
+
+    private static TraceEnd EndAt(MeshView view, NodeId host)
+    {
+        string name = TracePair.NameOf(view, host);
+        return new($"{host}", name, name, host == view.Self, $"{host}");
+    }
+}
