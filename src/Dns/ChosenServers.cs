@@ -1,5 +1,6 @@
 using MeshNet.Linux.Dns;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using Tmds.Linux;
 
@@ -25,7 +26,7 @@ internal sealed class ChosenServers(UpstreamForwarder forwarder, NetworkNamespac
         Socket socket = sandbox.CreateSocket(family, type);
         try
         {
-            socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_MARK, BitConverter.GetBytes(SandboxRules.ForwardedMark));
+            socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_MARK, BitConverter.GetBytes(FirewallMark.ForwardedQuery));
             return socket;
         }
         catch

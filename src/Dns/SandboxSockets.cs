@@ -1,6 +1,7 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
+using MeshNet.Messages;
 using Tmds.Linux;
 
 namespace MeshNet.Dns;
@@ -14,7 +15,7 @@ internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDispo
     /// <summary>The kernel doubles it, and charges about 1 kB for each datagram. Its default holds only about 250 queries.</summary>
     private const int ReceiveBufferBytes = 1024 * 1024;
 
-    private static readonly IPEndPoint AnyPort = new(IPAddress.Parse("127.0.0.12"), 0);
+    private static readonly IPEndPoint AnyPort = new(ReservedRange.ContainerDns, 0);
 
     public Socket Datagrams => datagrams;
 

@@ -11,6 +11,7 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Features;
 
@@ -30,7 +31,12 @@ public sealed record Feature(Func<HostResources, FeatureActor>? Open, params Imm
 
     public DoctorCheck? Doctor { get; init; }
 
-    /// <summary>Removes what the feature has made on the host, for <c>meshnet reset</c>. It needs no state.</summary>
+    public Func<ImmutableArray<KernelDeclaration>> Kernel { get; init; } = () => [];
+
+    /// <summary>
+    /// Removes the feature's iptables rules, routes and files from the host, without any state. <c>meshnet reset</c>
+    /// finds links and nftables tables by their names.
+    /// </summary>
     public Func<GatewayHost, KernelResult>? Remove { get; init; }
 }
 

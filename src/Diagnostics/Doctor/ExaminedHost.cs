@@ -4,6 +4,7 @@ using MeshNet.Diagnostics.Firewall;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
@@ -13,7 +14,8 @@ public delegate Task<Diagnosis?> DoctorCheck(ExaminedHost host);
 
 /// <summary>What the features bring to the doctor.</summary>
 /// <param name="Problems">Every kind of problem, for its help text.</param>
-public sealed record DoctorParts(ImmutableArray<DoctorCheck> Checks, ImmutableArray<ProblemType> Problems);
+public sealed record DoctorParts(
+    ImmutableArray<DoctorCheck> Checks, ImmutableArray<ProblemType> Problems, ImmutableArray<KernelDeclaration> Kernel);
 
 /// <summary>What the doctor has opened and found out before the features' checks run.</summary>
 public sealed record ExaminedHost(

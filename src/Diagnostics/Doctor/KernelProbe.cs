@@ -2,6 +2,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Diagnostics.Doctor;
 
@@ -9,7 +10,7 @@ namespace MeshNet.Diagnostics.Doctor;
 internal static class KernelProbe
 {
     /// <param name="runDirectory">Where to put the namespace's file.</param>
-    public static ImmutableArray<KernelFeature> Run(string runDirectory)
+    public static ImmutableArray<KernelFeature> Run(string runDirectory, IEnumerable<KernelDeclaration> objects)
     {
         string path = Path.Combine(runDirectory, $"doctor-{Environment.ProcessId}");
         try
@@ -23,7 +24,8 @@ internal static class KernelProbe
                     new NewLink { Name = "vxlan" }, VxlanSettings.Create(1, IPAddress.Loopback, 1))),
                 Try("veth", "veth", () => netlink.Links.CreateVeth(
                     new NewVeth { Name = TableSample.InnerLink, Peer = new VethPeer { Name = TableSample.OuterLink, Namespace = scratch } })),
-                .. TableSamples.All.Select(sample => Try(sample.Name, "nf_tables", () => NftablesRunner.Run(sample.Commands, scratch)) with { Table = sample }),
+                .. objects.Select(declared => declared.Sample).OfType<TableSample>().Select(sample =>
+                    Try(sample.Name, "nf_tables", () => NftablesRunner.Run(sample.Commands, scratch)) with { Table = sample }),
             ];
         }
         catch (IOException refusal)

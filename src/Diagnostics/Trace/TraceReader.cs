@@ -6,6 +6,7 @@ using MeshNet.Linux.Containers;
 using MeshNet.Linux.Dns;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
@@ -28,8 +29,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
 {
     private const int SmallPacketBytes = 84;
 
-    private const string PingSwitch = "/proc/sys/net/ipv4/icmp_echo_ignore_all";
-    private const string PingSwitchIPv6 = "/proc/sys/net/ipv6/icmp/echo_ignore_all";
+    private const string PingSwitch = "ipv4/icmp_echo_ignore_all";
+    private const string PingSwitchIPv6 = "ipv6/icmp/echo_ignore_all";
 
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromSeconds(1);
 
@@ -138,7 +139,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
                 ? $"{usurped} dev {links.First(link => link.Index == usurped.LinkIndex).Name}"
                 : "",
             FixedMac: routeView.Fixed?.Mac?.ToString() ?? "",
-            IgnoresPings: inside.Namespace.Run(() => File.ReadAllText(peer.AddressFamily == AddressFamily.InterNetworkV6 ? PingSwitchIPv6 : PingSwitch)).Trim() != "0",
+            IgnoresPings: Sysctl.Read(inside.Namespace, peer.AddressFamily == AddressFamily.InterNetworkV6 ? PingSwitchIPv6 : PingSwitch) != "0",
             Rules: FirewallRemedy.Read(inside.Namespace),
             VirtualIps: [.. VirtualIpRules.Read(inside.Namespace).Select(vip => new TraceVirtualIpRule(Ipv4.ToText(vip.Address), [.. vip.Containers.Select(Ipv4.ToText)]))]);
     }

@@ -132,27 +132,3 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
         result.TryEdit(KernelObject.Rules, BridgeRules.Table, _table.Delete);
     }
 }
-
-/// <summary>
-/// Checks reverse path filtering (rp_filter). A container on a routed network receives on its overlay interface and replies through its egress interface.
-/// Strict mode drops such asymmetric traffic on the host, and in the container, which inherits the host's settings.
-/// </summary>
-internal static class ReversePath
-{
-    private const string Settings = "/proc/sys/net/ipv4/conf";
-    private const string Strict = "1";
-    private const string Loose = "2";
-
-    /// <summary>The kernel uses the higher of an interface's own value and "all".</summary>
-    public static bool IsStrict(NetworkNamespace host) => host.Run(() =>
-    {
-        string all = Read("all");
-        return new[] { "default", EngineGateway.NetworkName, GatewayLinks.Bridge }.Select(Read).Any(own => own == Strict ? all != Loose : own == "0" && all == Strict);
-    });
-
-    private static string Read(string name)
-    {
-        string path = $"{Settings}/{name}/rp_filter";
-        return File.Exists(path) ? File.ReadAllText(path).Trim() : "";
-    }
-}

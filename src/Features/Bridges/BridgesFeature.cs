@@ -1,6 +1,7 @@
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Bridges;
+using MeshNet.Linux.Bridges;
 using MeshNet.Messages;
 
 namespace MeshNet.Features.Bridges;
@@ -13,6 +14,7 @@ public static class BridgesFeature
         Routes = control => new ExportRoutes(control),
         Commands = (root, context) => root.Add(BridgeCommands.Create(context)),
         Remove = host => new BridgeKernel(host).Remove(),
+        Kernel = BridgeObjects.Declare,
     };
 
     private static FeatureActor Open(HostResources host)

@@ -18,8 +18,6 @@ internal sealed class ClientKernel(ClientGateway gateway, NameServers servers, I
     /// <summary>Holds the host's private key, which clients' configurations depend on. The tunnels between hosts have another, which is rotated.</summary>
     private const string Bucket = Buckets.Clients;
 
-    private const string VirtualIpTable = "ip meshnet_client_vips";
-
     private readonly Dictionary<byte, HostDnsServer> _servers = [];
     private IReadOnlyDictionary<byte, NameTable> _tables = ImmutableDictionary<byte, NameTable>.Empty;
     private WireGuardSecret? _secret;
@@ -56,16 +54,10 @@ internal sealed class ClientKernel(ClientGateway gateway, NameServers servers, I
     public KernelResult Balance(ImmutableArray<VirtualIp> virtualIps)
     {
         KernelResult result = new();
-        string body = $$"""
-            chain connections {
-                type nat hook prerouting priority -110; policy accept;
-            {{string.Join('\n', virtualIps.Select(VirtualIpRules.Rule))}}
-            }
-
-            """;
-        result.Try(KernelObject.Rules, VirtualIpTable, () => gateway.Use(result, (inside, _) =>
+        string body = ClientVirtualIps.Body(virtualIps);
+        result.Try(KernelObject.Rules, ClientVirtualIps.Table, () => gateway.Use(result, (inside, _) =>
         {
-            if (new NftablesTable(VirtualIpTable, [], body, inside).Ensure() is { } edit)
+            if (new NftablesTable(ClientVirtualIps.Table, [], body, inside).Ensure() is { } edit)
             {
                 result.Edited(edit);
                 VirtualIpRules.DeleteStaleUdpFlows(inside, virtualIps);

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Clients;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Clients;
+using MeshNet.Linux.Clients;
 using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Features.Clients;
@@ -15,6 +16,7 @@ public static class ClientsFeature
         Commands = (root, context) => root.Add(ClientCommands.Create(context, MakeKeys)),
         Doctor = host => Task.FromResult(ClientChecks.Examine(host)),
         Metrics = ClientMetrics.Observe,
+        Kernel = ClientObjects.Declare,
     };
 
     private static FeatureActor Open(HostResources host)

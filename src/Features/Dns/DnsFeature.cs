@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Dns;
+using MeshNet.Linux.Dns;
 
 namespace MeshNet.Features.Dns;
 
@@ -15,5 +16,6 @@ public static class DnsFeature
             ]))
     {
         Question = new("the DNS service", parts => parts.Of<DnsActor>(), new GetDnsStatus()),
+        Kernel = DnsObjects.Declare,
     };
 }

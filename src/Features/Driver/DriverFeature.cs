@@ -1,6 +1,7 @@
 using MeshNet.Actors.Driver;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
+using MeshNet.Linux.Overlay;
 using MeshNet.Messages;
 
 namespace MeshNet.Features.Driver;
@@ -26,6 +27,7 @@ public static class DriverFeature
     {
         Question = new("the driver", parts => parts.Of<DriverActor>(), new GetDriverStatus()),
         Status = (report, answers) => report with { Paths = [.. DirectPaths(answers.Driver)], FastPath = FastPath(answers.Driver) },
+        Kernel = OverlayObjects.Declare,
     };
 
     public static readonly Feature Spoofing = new(host =>

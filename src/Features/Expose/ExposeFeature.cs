@@ -2,6 +2,7 @@ using System.CommandLine;
 using MeshNet.Actors.Expose;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Expose;
+using MeshNet.Linux.Expose;
 
 namespace MeshNet.Features.Expose;
 
@@ -19,6 +20,7 @@ public static class ExposeFeature
             network.Add(ExposeCommands.Unexpose(context));
         },
         Status = (report, answers) => report with { Exposed = answers.View is { } view ? Exposures.Of(view) : [] },
+        Kernel = ExposeObjects.Declare,
     };
 
     private static FeatureActor Open(HostResources host)

@@ -30,6 +30,7 @@ public static class GatewayFeature
         Doctor = ExamineAsync,
         Remove = host => new GatewayKernel(host).Remove().Add(new EngineGatewayRules(host).Remove()),
         Status = (report, answers) => report with { Published = [.. Published(answers)] },
+        Kernel = GatewayObjects.Declare,
     };
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>

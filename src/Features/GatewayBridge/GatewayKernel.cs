@@ -2,6 +2,7 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
@@ -200,7 +201,8 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, () => _ipv6Forward.Ensure(OwnGatewayRules.Forward(Uplinks())));
         }
 
-        result.Try(KernelObject.Setting, "/proc/sys/net", () => GatewaySwitches.Ensure(_host.Namespace, carriesIpv6: plan.Ipv6 is not null, result));
+        result.Try(KernelObject.Setting, Sysctl.Root, () =>
+            GatewaySwitches.Ensure(_host.Netlink, carriesIpv6: plan.Ipv6 is not null, result));
         _isInstalled = result.Succeeded;
 
         void EnsureTable(string name, Func<GatewayPlan, string?> render)

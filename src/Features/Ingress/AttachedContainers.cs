@@ -41,7 +41,7 @@ internal sealed class AttachedContainers(GatewayHost host)
     /// <exception cref="IOException">The kernel refused.</exception>
     public void KeepOnly(string[] containerIds)
     {
-        new IngressLinks(host.Namespace, host.Netlink).KeepOnly(containerIds);
+        new IngressLinks(host.Netlink).KeepOnly(containerIds);
         foreach ((string id, Attached former) in _attached.ExceptBy(containerIds, pair => pair.Key).ToArray())
         {
             _attached.Remove(id);

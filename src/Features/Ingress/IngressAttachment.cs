@@ -48,7 +48,7 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
         IPAddress? egressIpv6 = FindIpv6Egress();
         bool listensForIpv6 = backend.Ports.Any(port => Listens(port, IPAddress.IPv6Any));
         bool hasIpv6 = listensForIpv6 && egressIpv6 is not null && mtu >= Ipv6Subnets.MtuMin;
-        IPAddress onLink = new IngressLinks(host.Namespace, host.Netlink).Ensure(backend.Id, _end, mtu, hasIpv6);
+        IPAddress onLink = new IngressLinks(host.Netlink).Ensure(backend.Id, _end, mtu, hasIpv6);
         IngressContainer linked = new(backend.Id, onLink, [.. OwnAddresses()]);
         if (SourceOn(egress) is { } egressIpv4)
         {

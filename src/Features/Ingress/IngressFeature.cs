@@ -1,5 +1,6 @@
 using MeshNet.Actors.Ingress;
 using MeshNet.Cli.Ingress;
+using MeshNet.Linux.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
@@ -28,5 +29,6 @@ public static class IngressFeature
             using IngressKernel kernel = new(host);
             return kernel.Reconcile([]);
         },
+        Kernel = IngressObjects.Declare,
     };
 }

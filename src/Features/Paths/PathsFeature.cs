@@ -2,6 +2,7 @@ using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Paths;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
+using MeshNet.Linux.WireGuard;
 using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
@@ -17,6 +18,7 @@ public static class PathsFeature
         new ProblemFeature("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]))
     {
         Status = (report, answers) => report with { NarrowPaths = answers.View is { } view ? [.. NarrowPaths(view)] : [] },
+        Kernel = TunnelObjects.Declare,
     };
 
     private static FeatureActor Open(HostResources host)

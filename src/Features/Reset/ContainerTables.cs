@@ -5,6 +5,7 @@ using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Features.Reset;
 
@@ -12,8 +13,14 @@ namespace MeshNet.Features.Reset;
 public static class ContainerTables
 {
     /// <summary>Call it while the containers are still on their networks: that is how they are found.</summary>
-    public static async Task<ResetReport> RemoveAsync(IEngine engine, CancellationToken cancellation)
+    public static async Task<ResetReport> RemoveAsync(
+        IEngine engine, IEnumerable<KernelDeclaration> objects, CancellationToken cancellation)
     {
+        IEnumerable<(string, string?)> tables =
+            from declared in objects
+            where declared is { Place: KernelPlace.Container, Kind: DeclaredKind.NftablesTable }
+            select (declared.Name, (string?)null);
+        NamespacePlan none = new() { Tables = [.. tables] };
         List<string> removed = [];
         List<string> failures = [];
         try
@@ -25,7 +32,7 @@ public static class ContainerTables
                 if ((container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains))
                     && await engine.InspectContainerAsync(container.Id, cancellation).ConfigureAwait(false) is { Running: true } running)
                 {
-                    Remove(running, removed, failures);
+                    Remove(running, none, removed, failures);
                 }
             }
         }
@@ -38,14 +45,14 @@ public static class ContainerTables
         return new([.. removed], [.. failures]);
     }
 
-    private static void Remove(EngineContainerDetails container, List<string> removed, List<string> failures)
+    private static void Remove(
+        EngineContainerDetails container, NamespacePlan none, List<string> removed, List<string> failures)
     {
         try
         {
             using NetworkNamespace sandbox = NetworkNamespace.Open($"/proc/{container.ProcessId}/ns/net");
-            NftablesTable.Delete($"ip {SandboxRules.Table}", sandbox);
-            NftablesTable.Delete($"ip {VirtualIpRules.Table}", sandbox);
             using RoutingNetlink netlink = RoutingNetlink.Open(sandbox);
+            PlanDiffer.Apply(netlink, new(), none);
             new IngressEnd(sandbox, netlink).Remove();
             if (EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id) && File.Exists(container.ResolverFile))
             {

@@ -9,7 +9,7 @@ namespace MeshNet.Features.Transit;
 
 public static class TransitFeature
 {
-    public static readonly Feature Links = new(Open);
+    public static readonly Feature Links = new(Open) { Kernel = TransitObjects.Declare };
 
     private static FeatureActor Open(HostResources host)
     {

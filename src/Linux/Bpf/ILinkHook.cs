@@ -8,9 +8,9 @@ namespace MeshNet.Linux.Bpf;
 internal interface ILinkHook
 {
     /// <summary>The ingress hook that this kernel supports, for links in the calling thread's network namespace.</summary>
-    /// <param name="netlink">A socket in that namespace.</param>
+    /// <param name="clsact">The older hook of that namespace.</param>
     /// <param name="linkIndex">Any link in that namespace.</param>
-    static ILinkHook Of(RoutingNetlink netlink, int linkIndex) => TcxHook.IsUsable(linkIndex) ? TcxHook.Ingress : netlink.Clsact;
+    static ILinkHook Of(ClsactHook clsact, int linkIndex) => TcxHook.IsUsable(linkIndex) ? TcxHook.Ingress : clsact;
 
     /// <summary>All programs attached to a link, ours or not, in execution order.</summary>
     ImmutableArray<BpfProgram> List(int linkIndex);

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.Transit;
 
@@ -145,46 +146,17 @@ public sealed class BridgeRoutes(RoutingNetlink netlink)
             && subnet.Overlaps(Block.Of(route.Destination)));
     }
 
-    /// <summary>Adds before it deletes, so a block that was split keeps its old route until the new ones exist and no packet is lost.</summary>
-    private void Sync(BridgePlan? plan, List<Route> wanted, KernelResult result)
-    {
-        Route[] present = [.. netlink.Routes.List().Where(route => route.IsOurs)];
-        HashSet<(IPNetwork, uint?)> known = [.. present.Select(Identity)];
-        foreach (Route missing in wanted.Except(present))
+    private void Sync(BridgePlan? plan, ImmutableArray<Route> wanted, KernelResult result) =>
+        PlanDiffer.Apply(netlink, result, new()
         {
-            try
-            {
-                if (known.Contains(Identity(missing)))
-                {
-                    netlink.Routes.Replace(missing);
-                }
-                else
-                {
-                    netlink.Routes.Add(missing);
-                }
-
-                result.Edited($"added the route to {missing.Destination} via {missing.Gateway}");
-            }
-            catch (NetlinkException refusal)
-            {
-                NoRoute(result, $"{missing.Destination}", refusal.Message);
-            }
-        }
-
-        HashSet<(IPNetwork, uint?)> needed = [.. wanted.Select(Identity)];
-        foreach (Route gone in present.Where(route => !needed.Contains(Identity(route)) && !MayBeUnknown(plan, route)))
-        {
-            netlink.Routes.Delete(gone);
-            result.Edited($"removed the route to {gone.Destination}");
-        }
-    }
+            Routes = wanted,
+            PrunesRoute = route => route is { IsOurs: true, Table: null } && !MayBeUnknown(plan, route),
+            OnRouteRefused = (route, refusal) => NoRoute(result, $"{route.Destination}", refusal.Message),
+        });
 
     /// <summary>Whether a route leads, by a member's present path, to something that the view may not have yet.</summary>
     private static bool MayBeUnknown(BridgePlan? plan, Route route) => plan is { KeepsUnknown: true }
         && plan.Hosts.Concat(plan.Transit.Select(peer => peer.Address)).Contains(route.Gateway);
 
     private static void NoRoute(KernelResult result, string subject, string reason) => result.Failed(KernelObject.Entry, BridgeProblems.NoRoute.Raise(subject, reason));
-
-    /// <summary>The key by which the kernel replaces a route.</summary>
-    private static (IPNetwork Destination, uint? Metric) Identity(Route route) => (route.Destination, route.Metric);
 }

@@ -15,8 +15,6 @@ public static class BridgeRules
     public const string Hosts = "hosts";
     public const string Networks = "networks";
 
-    public const string Mark = "0x4000000";
-
     /// <summary>Docker drops in FORWARD and, since version 28, in raw. The identity SNAT runs before Docker's masquerade and so prevents it.</summary>
     public const string Body = $$"""
         set {{Own}} {
@@ -35,30 +33,30 @@ public static class BridgeRules
             flags interval
         }
         chain marks {
-            ip saddr @{{Own}} ip daddr @{{Others}} meta mark set meta mark | {{Mark}}
-            ip saddr @{{Others}} ip daddr @{{Own}} meta mark set meta mark | {{Mark}}
-            ip saddr @{{Hosts}} ip daddr @{{Own}} meta mark set meta mark | {{Mark}}
-            ip daddr @{{Networks}} meta mark set meta mark | {{Mark}}
-            iifname "{{OverlayNames.TunnelTransit}}" ip saddr @{{Networks}} meta mark set meta mark | {{Mark}}
+            ip saddr @{{Own}} ip daddr @{{Others}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            ip saddr @{{Others}} ip daddr @{{Own}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            ip saddr @{{Hosts}} ip daddr @{{Own}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            ip daddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            iifname "{{OverlayNames.TunnelTransit}}" ip saddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
         }
         chain prerouting {
-            type filter hook prerouting priority -301; policy accept;
+            type filter hook prerouting priority {{HookPriority.MarkBeforeRaw}}; policy accept;
             # Containers of a routed network reach each other over the overlay, so on any other interface this source is spoofed.
             iifname != "{{OverlayNames.GatewayLinkPrefix}}*" ip saddr @{{Networks}} ip daddr @{{Networks}} drop
             jump marks
         }
         # The mark may have been replaced since prerouting: wg-quick does that to every UDP packet.
         chain forward {
-            type filter hook forward priority -1; policy accept;
-            meta mark & {{Mark}} == 0 jump marks
+            type filter hook forward priority {{HookPriority.BeforeFilter}}; policy accept;
+            meta mark & {{FirewallMark.Accepted}} == 0 jump marks
         }
         chain postrouting {
-            type nat hook postrouting priority 99; policy accept;
+            type nat hook postrouting priority {{HookPriority.KeepSource}}; policy accept;
             ip saddr @{{Own}} ip daddr @{{Others}} snat to ip saddr
         }
 
         """;
 
     /// <summary>Written exactly as <c>iptables -S</c> prints it.</summary>
-    public const string Accept = $"-m mark --mark {Mark}/{Mark} -j ACCEPT";
+    public const string Accept = $"-m mark --mark {FirewallMark.Accepted}/{FirewallMark.Accepted} -j ACCEPT";
 }

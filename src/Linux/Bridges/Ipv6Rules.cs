@@ -19,20 +19,20 @@ public sealed class Ipv6Rules(GatewayHost host)
             flags interval
         }
         chain marks {
-            iifname "{{OverlayNames.GatewayLinkPrefix}}*" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
-            ip6 daddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
-            iifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
+            iifname "{{OverlayNames.GatewayLinkPrefix}}*" ip6 saddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            ip6 daddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
+            iifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
         }
         chain prerouting {
-            type filter hook prerouting priority -301; policy accept;
+            type filter hook prerouting priority {{HookPriority.MarkBeforeRaw}}; policy accept;
             iifname != "{{OverlayNames.GatewayLinkPrefix}}*" ip6 saddr @{{Networks}} ip6 daddr @{{Networks}} drop
             jump marks
         }
         # The mark may have been replaced since prerouting: wg-quick does that to every UDP packet.
         chain forward {
-            type filter hook forward priority -1; policy accept;
-            meta mark & {{BridgeRules.Mark}} == 0 jump marks
-            oifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{BridgeRules.Mark}}
+            type filter hook forward priority {{HookPriority.BeforeFilter}}; policy accept;
+            meta mark & {{FirewallMark.Accepted}} == 0 jump marks
+            oifname "{{OverlayNames.TunnelTransit}}" ip6 saddr @{{Networks}} meta mark set meta mark | {{FirewallMark.Accepted}}
         }
 
         """;

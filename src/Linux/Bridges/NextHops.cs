@@ -10,8 +10,7 @@ internal sealed class NextHops(RoutingNetlink netlink)
 {
     private const int PrefixBytes = 12;
 
-    /// <summary>"mesh" in ASCII. These addresses exist only in neighbour tables, never on an interface.</summary>
-    private static readonly byte[] s_prefix = IPAddress.Parse("fe80::6d65:7368:0:0").GetAddressBytes()[..PrefixBytes];
+    private static readonly byte[] s_prefix = ReservedRange.NextHops.BaseAddress.GetAddressBytes()[..PrefixBytes];
 
     public static IPAddress Of(NodeRecord host) =>
         host.Vtep.AddressFamily == AddressFamily.InterNetworkV6 ? host.Vtep : new IPAddress([.. s_prefix, .. host.Vtep.GetAddressBytes()]);

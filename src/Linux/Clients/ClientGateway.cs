@@ -1,7 +1,9 @@
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Clients;
@@ -10,17 +12,17 @@ namespace MeshNet.Linux.Clients;
 /// The namespace that routes between this host's WireGuard clients and their networks. Its only links are a WireGuard device, whose UDP socket is in the host's
 /// namespace, and one veth for each endpoint of a client. So a client has no path to the host or beyond, whatever happens to the daemon. Thread-safe.
 /// </summary>
-public sealed class ClientGateway(OverlayHost host, IWireGuard wireGuard) : IDisposable
+public sealed class ClientGateway(IHostNamespace host, IWireGuard wireGuard) : IDisposable
 {
     /// <summary>The WireGuard device, and the file on which its namespace is mounted.</summary>
     public const string Device = "mnwg1";
 
     private readonly string _path = Path.Combine(host.NamespaceDirectory, Device);
     private readonly Lock _lock = new();
-    private OverlayNamespace? _inside;
+    private MountedNamespace? _inside;
 
     /// <summary>The address of a DNS server in the namespace. Clients query their network's gateway address, which is translated to it.</summary>
-    public static IPAddress ResolverAddress(byte resolver) => new([.. ClientRouting.Resolvers.BaseAddress.GetAddressBytes()[..3], resolver]);
+    public static IPAddress ResolverAddress(byte resolver) => new([.. ReservedRange.ClientResolvers.BaseAddress.GetAddressBytes()[..3], resolver]);
 
     /// <summary>The indexes of the clients' veths, by name.</summary>
     /// <exception cref="IOException">The kernel cannot be read.</exception>
@@ -37,7 +39,7 @@ public sealed class ClientGateway(OverlayHost host, IWireGuard wireGuard) : IDis
         ArgumentNullException.ThrowIfNull(operation);
         lock (_lock)
         {
-            _inside = OverlayNamespace.Ensure(_inside, _path, result);
+            _inside = MountedNamespace.Ensure(_inside, _path, result);
             operation(_inside.Namespace, _inside.Netlink);
         }
     }
@@ -46,9 +48,12 @@ public sealed class ClientGateway(OverlayHost host, IWireGuard wireGuard) : IDis
     /// <exception cref="IOException">A step failed. Earlier steps are kept; retry.</exception>
     public void Ensure(ClientsPlan plan, WireGuardSecret key, ushort port, KernelResult result) => Use(result, (inside, netlink) =>
     {
-        result.Edited(new NftablesTable(ClientRules.Table, [], ClientRules.Body(plan), inside).Ensure());
-        Link device = EnsureDevice(_inside!, result);
-        result.Try(KernelObject.Entry, "routes", () => new ClientRouting(inside, netlink, result).Ensure(plan, device.Index));
+        PlanDiffer.Apply(netlink, result, new()
+        {
+            Tables = [(ClientRules.Table, ClientRules.Body(plan))],
+            Links = [WireGuardLink.Plan(wireGuard, Device, ClientsPlan.Mtu, host.Namespace, inside)],
+        });
+        result.Try(KernelObject.Entry, "routes", () => PlanDiffer.Apply(netlink, result, ClientRouting.Plan(plan)));
         WireGuardDevice wanted = new(
             key, port, [.. plan.Clients.Select(client => new WireGuardPeer(client.Record.Key) { Allowed = [.. client.Addresses.Select(TunnelEnd.Whole)] })]);
         if (wireGuard.Read(inside, Device).To(wanted, keepsUnknown: false, DateTimeOffset.UtcNow) is { IsEmpty: false } change)
@@ -77,39 +82,13 @@ public sealed class ClientGateway(OverlayHost host, IWireGuard wireGuard) : IDis
         }
     }
 
-    private bool HasDevice(OverlayNamespace inside) => inside.Netlink.Links.Find(Device)?.Kind == wireGuard.Kind;
+    private bool HasDevice(MountedNamespace inside) => inside.Netlink.Links.Find(Device)?.Kind == wireGuard.Kind;
 
-    private Link EnsureDevice(OverlayNamespace inside, KernelResult result)
-    {
-        LinkOperations links = inside.Netlink.Links;
-        if (!HasDevice(inside))
-        {
-            if (wireGuard.FindError() is { } error)
-            {
-                throw new IOException(error);
-            }
-
-            // The settings may have selected the other WireGuard implementation before.
-            links.Delete(Device);
-            wireGuard.Create(host.Namespace, new NewLink { Name = Device, Mtu = ClientsPlan.Mtu, Group = OverlayNames.LinkGroup, Namespace = inside.Namespace });
-            result.Edited($"created {Device}");
-        }
-
-        Link device = links.Get(Device);
-        if (!device.IsUp || device.Mtu != ClientsPlan.Mtu)
-        {
-            links.Set(device.Index, new LinkChange { Up = true, Mtu = ClientsPlan.Mtu });
-            result.Edited($"set {Device} up");
-        }
-
-        return device;
-    }
-
-    private T Read<T>(Func<OverlayNamespace, T> read, T absent)
+    private T Read<T>(Func<MountedNamespace, T> read, T absent)
     {
         lock (_lock)
         {
-            return (_inside ??= OverlayNamespace.TryOpen(_path)) is { } inside ? read(inside) : absent;
+            return (_inside ??= MountedNamespace.TryOpen(_path)) is { } inside ? read(inside) : absent;
         }
     }
 }

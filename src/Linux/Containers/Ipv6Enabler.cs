@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
 
@@ -10,7 +11,7 @@ namespace MeshNet.Linux.Containers;
 /// </summary>
 public sealed class Ipv6Enabler : IDisposable
 {
-    private const string Switch = "/proc/sys/net/ipv6/conf/all/disable_ipv6";
+    private const string Switch = "ipv6/conf/all/disable_ipv6";
 
     /// <summary>Longer than any container start that Docker itself does not time out.</summary>
     private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(30);
@@ -94,5 +95,5 @@ public sealed class Ipv6Enabler : IDisposable
         }
     }
 
-    private bool IsSwitchedOff() => _container.Namespace.Run(() => File.ReadAllText(Switch).Trim() != "0");
+    private bool IsSwitchedOff() => Sysctl.Read(_container.Namespace, Switch) != "0";
 }

@@ -1,4 +1,5 @@
 using MeshNet.Linux.Bpf;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
@@ -11,7 +12,7 @@ namespace MeshNet.Linux.Direct;
 /// Packets that it does not handle fall back to <see cref="DirectRules"/>.
 /// </summary>
 /// <param name="name">The name of the overlay's veth, and also of the program.</param>
-internal sealed class DirectFastPath(OverlayHost host, string name)
+internal sealed class DirectFastPath(IHostNamespace host, string name)
 {
     private readonly ILinkHook _hook = TcxHook.Ingress;
 

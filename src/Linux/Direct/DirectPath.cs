@@ -1,6 +1,7 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Direct;
 
@@ -48,7 +49,7 @@ internal sealed class DirectPath(OverlayHost host, OverlayNamespace hidden, stri
         (Link port, _) = new HostLink(host, hidden.Netlink.Links, OverlayNames.DirectPort, _hostLink).Ensure(plan, mac: null, result);
 
         // The host itself must not send on this link.
-        host.Namespace.Run(() => InterfaceIpv6.Disable(_hostLink));
+        PlanDiffer.Apply(host.Netlink, new(), new() { Sysctls = [InterfaceIpv6.Off(_hostLink)] });
         Ensure(new(DirectRules.HiddenTable, [], DirectRules.HiddenBody, hidden.Namespace), []);
         Ensure(new(_guard, [], DirectRules.GuardBody, host.Namespace), DirectRules.GuardElements(plan));
         string body = DirectRules.Body(WithIndex(_hostLink), WithIndex(segment), plan.Direct!.Mac);

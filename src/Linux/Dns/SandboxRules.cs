@@ -24,9 +24,6 @@ public sealed class SandboxRules : IDisposable
     /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet";
 
-    /// <summary>The packet mark of the queries that we forward from inside the sandbox, which must not be redirected back to us.</summary>
-    public const int ForwardedMark = 53;
-
     /// <summary>The discard service's port, where Docker's resolver never listens.</summary>
     private const int BeatPort = 9;
 
@@ -126,7 +123,7 @@ public sealed class SandboxRules : IDisposable
                     # A closed port of ours is not reported: the client would give up, where it should ask again.
                     ip saddr {{own}} icmp type destination-unreachable drop
                     ip saddr {{own}} tcp sport {{streams.Port}} tcp flags & (rst | ack) == rst | ack tcp sequence 0 drop
-                    meta mark {{ForwardedMark}} accept
+                    meta mark {{FirewallMark.ForwardedQuery}} accept
                     ip saddr {{own}} udp sport {{datagrams.Port}} ct zone set {{zone}}
                     ip saddr {{own}} tcp sport {{streams.Port}} ct zone set {{zone}}
                     meta protocol @alive ip daddr {{servers}} udp dport 53 ct zone set {{zone}}
@@ -134,15 +131,15 @@ public sealed class SandboxRules : IDisposable
                 }
                 # Every packet of the container comes here.
                 chain beats {
-                    type filter hook output priority -300; policy accept;
+                    type filter hook output priority {{HookPriority.DnsHeartbeat}}; policy accept;
                     ip saddr {{own}} goto dns
                     th dport 53 goto dns
                 }
                 chain queries {
-                    type nat hook output priority -110; policy accept;
+                    type nat hook output priority {{HookPriority.DnsRedirect}}; policy accept;
                     ct zone {{zone}} udp dport 53 dnat to {{datagrams}}
                     ct zone {{zone}} tcp dport 53 dnat to {{streams}}
-                    meta mark {{ForwardedMark}} ct mark set {{ForwardedMark}}
+                    meta mark {{FirewallMark.ForwardedQuery}} ct mark set {{FirewallMark.ForwardedQuery}}
             {{string.Concat(fallbacks.Select(Fallback))}}
                 }
                 # The fourth byte of a DNS message ends with the response code. On the loopback no checksum is verified, and a TCP segment
@@ -154,8 +151,8 @@ public sealed class SandboxRules : IDisposable
                     iif lo tcp sport 53 tcp doff 8 @th,296,8 & 0xf == 3 {{OrDrop("@th,296,8 set 0x82")}}
                 }
                 chain replies {
-                    type filter hook input priority -110; policy accept;
-                    ct original ip daddr {{servers}} ct zone != {{zone}} ct mark != {{ForwardedMark}} meta protocol @served goto foreign
+                    type filter hook input priority {{HookPriority.DnsRedirect}}; policy accept;
+                    ct original ip daddr {{servers}} ct zone != {{zone}} ct mark != {{FirewallMark.ForwardedQuery}} meta protocol @served goto foreign
                 }
             {{Sources(fallbacks)}}
             }
@@ -174,7 +171,7 @@ public sealed class SandboxRules : IDisposable
     /// </summary>
     private static string Sources(ImmutableArray<DnsFallback> fallbacks) => fallbacks.IsEmpty ? "" : $$"""
         chain sources {
-            type nat hook postrouting priority 90; policy accept;
+            type nat hook postrouting priority {{HookPriority.DnsSource}}; policy accept;
             ct original ip daddr { {{string.Join(", ", fallbacks.Select(fallback => fallback.Proxy))}} } oif != lo masquerade
         }
         """;

@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using MeshNet.Linux.Conntrack;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Linux.Dns;
@@ -19,10 +21,10 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     private const byte Udp = 17;
 
     private const string Balance = "balance";
-    private const string TcpTimeouts = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_";
+    private const string TcpTimeouts = "netfilter/nf_conntrack_tcp_timeout_";
 
     /// <summary>The rules drop a datagram to this address, and the sender's error proves that they are in place.</summary>
-    private static readonly IPEndPoint s_canary = new(IPAddress.Parse("127.0.0.13"), 9);
+    private static readonly IPEndPoint s_canary = new(ReservedRange.VirtualIpProbe, 9);
 
     /// <summary>The rules that were installed last; null if that failed. Empty at first, so that a sandbox without VIPs costs no nftables call.</summary>
     private volatile string? _installed = "";
@@ -122,7 +124,13 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     /// Conntrack forgets a half-closed connection after 60 idle seconds, and a later answer is then no longer translated. A timeout policy in our table would be
     /// detached from its connections whenever the table is replaced, so the namespace's own timeout is raised.
     /// </summary>
-    private void KeepHalfClosedConnections() => sandbox.Run(() => File.WriteAllText($"{TcpTimeouts}close_wait", File.ReadAllText($"{TcpTimeouts}established")));
+    private void KeepHalfClosedConnections()
+    {
+        string established = Sysctl.Read(sandbox, $"{TcpTimeouts}established")
+            ?? throw new IOException("the kernel has no conntrack timeouts for TCP");
+        using RoutingNetlink netlink = RoutingNetlink.Open(sandbox);
+        PlanDiffer.Apply(netlink, new(), new() { Sysctls = [($"{TcpTimeouts}close_wait", established)] });
+    }
 
     /// <summary>Deletes conntrack entries of removed backends: a continuous UDP sender is one flow, and would stick to a stopped container.</summary>
     public static void DeleteStaleUdpFlows(NetworkNamespace inside, ImmutableArray<VirtualIp> addresses)
@@ -142,11 +150,11 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
         {{string.Join('\n', addresses.Select(Rule))}}
             }
             chain connections {
-                type nat hook output priority -110; policy accept;
+                type nat hook output priority {{HookPriority.VirtualIp}}; policy accept;
                 jump {{Balance}}
             }
             chain forwarded {
-                type nat hook prerouting priority -110; policy accept;
+                type nat hook prerouting priority {{HookPriority.VirtualIp}}; policy accept;
                 jump {{Balance}}
             }
         }

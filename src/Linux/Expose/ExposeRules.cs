@@ -29,7 +29,7 @@ public static class ExposeRules
         {{string.Join('\n', exposures.SelectMany(MarkRules))}}
         }
         chain output {
-            type filter hook output priority -301; policy accept;
+            type filter hook output priority {{HookPriority.MarkBeforeRaw}}; policy accept;
             udp dport {{vxlanPort}} jump own
         }
 
@@ -38,7 +38,7 @@ public static class ExposeRules
     /// <summary>Only for the host's own connections: there is no rule for forwarded ones, unlike in a container.</summary>
     public static string VirtualIpBody(ImmutableArray<VirtualIp> addresses) => $$"""
         chain connections {
-            type nat hook output priority -110; policy accept;
+            type nat hook output priority {{HookPriority.VirtualIp}}; policy accept;
         {{string.Join('\n', addresses.Select(VirtualIpRules.Rule))}}
         }
 
@@ -54,5 +54,5 @@ public static class ExposeRules
         select string.Create(
             CultureInfo.InvariantCulture,
             $"@th,96,24 {exposure.Network.Vni} @th,176,48 0x{Convert.ToHexString(exposure.Link.Mac.ToArray())} {source} 0x{Convert.ToHexString(own.Address.GetAddressBytes())} "
-                + $"meta mark set meta mark | {ExposeMark.Value}");
+                + $"meta mark set meta mark | {FirewallMark.OwnVxlan}");
 }

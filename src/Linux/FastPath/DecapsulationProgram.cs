@@ -3,9 +3,9 @@ using static MeshNet.Linux.Bpf.BpfOperation;
 using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
-using static MeshNet.Linux.Interop.BpfConstants;
-using static MeshNet.Linux.FastPath.FrameCode;
 using static MeshNet.Linux.FastPath.FlowCacheCode;
+using static MeshNet.Linux.FastPath.FrameCode;
+using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -46,7 +46,7 @@ internal static class DecapsulationProgram
         CheckHeaders(code);
         Unwrap(code);
         code.Mark("leave");
-        Expect(code, Bits32, R1, PacketMark, PackedMark, "drop");
+        Expect(code, Bits32, R1, PacketMark, FirewallMark.Encapsulated, "drop");
         code.Set(R0, 0);
         code.Store(Bits32, R1, PacketMark, R0);
         code.Set(R1, underlay);

@@ -3,9 +3,9 @@ using static MeshNet.Linux.Bpf.BpfOperation;
 using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
-using static MeshNet.Linux.Interop.BpfConstants;
-using static MeshNet.Linux.FastPath.FrameCode;
 using static MeshNet.Linux.FastPath.FlowCacheCode;
+using static MeshNet.Linux.FastPath.FrameCode;
+using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -178,7 +178,7 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
         SumOuterIP(code);
         code.Store(Bits16, R10, OuterIP + 10, R0);
         StoreBytes(code, Outer, OuterBytes + EthernetBytes, "drop");
-        code.Set(R0, PackedMark);
+        code.Set(R0, FirewallMark.Encapsulated);
         code.Store(Bits32, R6, PacketMark, R0);
         code.Set(R1, link.Port);
         Redirect(code, BpfFunction.RedirectPeer);

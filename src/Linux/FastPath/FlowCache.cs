@@ -1,6 +1,8 @@
 using MeshNet.Linux.Bpf;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -8,7 +10,7 @@ namespace MeshNet.Linux.FastPath;
 /// The part of an overlay's fast path that bypasses its VXLAN device: a veth to the host's namespace, and the eBPF programs there. They encapsulate and
 /// decapsulate while a <see cref="FlowCacheEntry"/> is valid. Entries are learned from traffic, not from the daemon.
 /// </summary>
-internal sealed class FlowCache(OverlayHost host, string network)
+internal sealed class FlowCache(IHostNamespace host, string network)
 {
     /// <summary>All overlays share the programs on the underlay interface.</summary>
     private static readonly Lock s_gate = new();
@@ -17,7 +19,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
 
     /// <summary>Detaches the programs from the host's links, unless an overlay still has a flow cache.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public static void Release(OverlayHost host)
+    public static void Release(IHostNamespace host)
     {
         lock (s_gate)
         {
@@ -120,7 +122,7 @@ internal sealed class FlowCache(OverlayHost host, string network)
     {
         // Create the link first: if a later step fails, it shows that there is something to clean up.
         (_, Link end) = new HostLink(host, inside, OverlayNames.FlowCachePort, _hostLink, isOnBridge: false).Ensure(plan, mac: null, result);
-        InterfaceIpv6.Disable(_hostLink);
+        PlanDiffer.Apply(host.Netlink, new(), new() { Sysctls = [InterfaceIpv6.Off(_hostLink)] });
         if (TcxHook.Ingress.Put(end.Index, tables.Decapsulation, IsOurs))
         {
             result.Edited($"put {_hostLink} on the fast path");

@@ -29,9 +29,6 @@ internal static class FlowCacheCode
     /// <summary>The first half of the VXLAN header: only the I flag (valid VNI) is set.</summary>
     public const int VxlanFlags = 0x08;
 
-    /// <summary>Marks encapsulated packets as far as the host's namespace. A normal send through a veth clears the mark.</summary>
-    public const int PackedMark = 1;
-
     /// <summary>The two ECN bits (RFC 3168). Both set means congestion experienced.</summary>
     public const int EcnBits = 3;
 

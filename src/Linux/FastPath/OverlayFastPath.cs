@@ -181,7 +181,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     }
 
     /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
-    private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink, link.Index);
+    private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink.Clsact, link.Index);
 
     /// <summary>A link keeps the hook that it got its program by. One without a program may be in use, and clsact would lose its packets.</summary>
     private ILinkHook HookInUse(Link link)

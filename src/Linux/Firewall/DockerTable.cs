@@ -12,7 +12,7 @@ public sealed class DockerTable(ImmutableArray<NftablesRule> rules)
 {
     public const string Name = "ip docker-bridges";
 
-    private const string AcceptMark = $"\"bridge-accept-fwmark\": \"{BridgeRules.Mark}/{BridgeRules.Mark}\"";
+    private const string AcceptMark = $"\"bridge-accept-fwmark\": \"{FirewallMark.Accepted}/{FirewallMark.Accepted}\"";
     private const string DirectRouting = "\"allow-direct-routing\": true";
 
     /// <summary>Without such a table it has no rules.</summary>
@@ -24,7 +24,7 @@ public sealed class DockerTable(ImmutableArray<NftablesRule> rules)
     /// <returns>Null if packets with our mark reach the containers of the bridge.</returns>
     public Problem? FindDrop(string subject, string what, string bridge, bool isRouted)
     {
-        uint mark = Convert.ToUInt32(BridgeRules.Mark, 16);
+        uint mark = Convert.ToUInt32(FirewallMark.Accepted, 16);
         NftablesRule[] forward = [.. RulesOf($"filter-forward-in__{bridge}")];
         bool needsMark = forward.Any(rule => rule.Drops && rule.Matches.IsEmpty)
             && !forward.Any(rule => rule.Accepts && rule.Matches.Any(match => match.SelectsMark(mark)));

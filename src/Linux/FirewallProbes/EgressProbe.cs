@@ -38,11 +38,11 @@ public sealed class EgressProbe(GatewayHost host)
 
     public static string Body => $$"""
         chain prerouting {
-            type filter hook prerouting priority -400; policy accept;
+            type filter hook prerouting priority {{HookPriority.ProbeFirst}}; policy accept;
         {{Rules(bridge => $"iifname \"{bridge}\" counter name {bridge}_in")}}
         }
         chain postrouting {
-            type filter hook postrouting priority 400; policy accept;
+            type filter hook postrouting priority {{HookPriority.ProbeLast}}; policy accept;
         {{Rules(bridge => $"ct status snat counter name {bridge}_nat")}}
         {{Rules(bridge => $"counter name {bridge}_out drop")}}
         }

@@ -21,11 +21,11 @@ internal static class IngressProbe
         {{Set(Sent)}}
         {{Set(Passed)}}
         chain ingress_before {
-            type filter hook input priority -400; policy accept;
+            type filter hook input priority {{HookPriority.ProbeFirst}}; policy accept;
             {{Match}} update @{{Sent}} { {{Key}} }
         }
         chain ingress_after {
-            type filter hook input priority 400; policy accept;
+            type filter hook input priority {{HookPriority.ProbeLast}}; policy accept;
             {{Match}} update @{{Passed}} { {{Key}} } drop
         }
 

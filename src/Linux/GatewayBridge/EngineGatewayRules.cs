@@ -30,7 +30,7 @@ public sealed class EngineGatewayRules(GatewayHost host)
             iifname "{{Bridge}}" goto from_containers
             iifname "{{GatewayLinks.Bridge}}" goto from_containers
             # Traffic to an exported bridge, which may arrive on an uplink that is a bridge too.
-            meta mark & {{BridgeRules.Mark}} != 0 accept
+            meta mark & {{FirewallMark.Accepted}} != 0 accept
             iifname "docker0" goto from_containers
             iifname "br-*" goto from_containers
         }

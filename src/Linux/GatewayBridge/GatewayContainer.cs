@@ -2,6 +2,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.GatewayBridge;
@@ -66,31 +67,18 @@ public static class GatewayContainer
 
     private static void EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, KernelResult result)
     {
-        InterfaceAddress address = new(inside.Index, Ipv4.ToAddress(lease.Address), plan.Subnet.PrefixLength);
-        if (!container.Netlink.Addresses.List().Contains(address))
+        Route outside = new(new(IPAddress.Any, 0))
         {
-            container.Netlink.Addresses.Add(address);
-            result.Edited($"gave {inside.Name} the address {address}");
-        }
-
-        if (!inside.IsUp)
+            Gateway = Ipv4.ToAddress(plan.Gateway),
+            Metric = DefaultRouteMetric,
+        };
+        bool hasDefault = container.Netlink.Routes.List().Any(route => route.Destination == outside.Destination);
+        PlannedLink link = new(inside.Name)
         {
-            container.Netlink.Links.Set(inside.Index, new LinkChange { Up = true });
-            result.Edited($"set {inside.Name} up");
-        }
-
-        bool hasDefault = container.Netlink.Routes.List().Any(route =>
-            route.IsDefault && route.Destination.BaseAddress.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork);
-        if (!hasDefault)
-        {
-            container.Netlink.Routes.Add(new Route(new IPNetwork(IPAddress.Any, 0))
-            {
-                Gateway = Ipv4.ToAddress(plan.Gateway),
-                LinkIndex = inside.Index,
-                Metric = DefaultRouteMetric,
-            });
-            result.Edited($"routed {ShortId(lease)} through {Ipv4.ToText(plan.Gateway)}");
-        }
+            Addresses = [new(Ipv4.ToAddress(lease.Address), plan.Subnet.PrefixLength)],
+            Routes = hasDefault ? [] : [outside],
+        };
+        PlanDiffer.Apply(container.Netlink, result, new() { Links = [link] });
     }
 }
 
@@ -102,22 +90,17 @@ internal static class ContainerIpv6
     public static bool Ensure(int processId, GatewayPlan plan, GatewayLease lease, string name)
     {
         using ContainerSide container = ContainerSide.Open(processId);
-        int index = container.Netlink.Links.Get(name).Index;
-        InterfaceAddress address = new(index, plan.Ipv6Of(lease), plan.Ipv6!.Value.PrefixLength);
-        bool isAddressed = container.Netlink.Addresses.List().Contains(address);
-        if (!isAddressed)
+        Route outside = new(new(IPAddress.IPv6Any, 0)) { Gateway = plan.Ipv6Gateway };
+        bool hasDefault = container.Netlink.Routes.List()
+            .Any(route => route.Destination == outside.Destination && route.Metric != OverlayGateway.LastMetric);
+        PlannedLink link = new(name)
         {
-            InterfaceIpv6.Enable(container.Namespace, name);
-            container.Netlink.Addresses.Add(address);
-        }
-
-        bool isRouted = container.Netlink.Routes.List().Any(route =>
-            route.IsDefault && route.Metric != OverlayGateway.LastMetric && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6);
-        if (!isRouted)
-        {
-            container.Netlink.Routes.Add(new Route(new IPNetwork(IPAddress.IPv6Any, 0)) { Gateway = plan.Ipv6Gateway, LinkIndex = index });
-        }
-
-        return !isAddressed || !isRouted;
+            Addresses = [new(plan.Ipv6Of(lease), plan.Ipv6!.Value.PrefixLength)],
+            Routes = hasDefault ? [] : [outside],
+        };
+        KernelResult result = new();
+        NamespacePlan wanted = new() { Links = [link], Sysctls = InterfaceIpv6.OnWithLoopback(name) };
+        PlanDiffer.Apply(container.Netlink, result, wanted);
+        return !result.IsUnchanged;
     }
 }

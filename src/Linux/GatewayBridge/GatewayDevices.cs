@@ -2,6 +2,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.GatewayBridge;
 
@@ -30,44 +31,26 @@ public sealed class GatewayDevices(GatewayHost host)
     /// <returns>Its index.</returns>
     public int EnsureBridge(GatewayPlan plan, KernelResult result)
     {
-        Link? bridge = Links.Find(GatewayLinks.Bridge);
-        if (bridge is null)
+        SubnetAddress ipv4 = new(Ipv4.ToAddress(plan.Gateway), plan.Subnet.PrefixLength);
+        PlannedLink bridge = new(GatewayLinks.Bridge)
         {
-            Links.CreateBridge(new NewLink
-            {
-                Name = GatewayLinks.Bridge,
-                // Without a fixed MAC, a bridge adopts a port's MAC and changes it when that port is removed.
-                Mac = MacOf(plan.Gateway),
-                Group = OverlayNames.LinkGroup,
-                Up = true,
-            });
-            bridge = Links.Get(GatewayLinks.Bridge);
-            Links.AddAlternativeName(bridge.Index, GatewayLinks.FullName);
-            result.Edited($"created bridge {GatewayLinks.Bridge}");
-        }
-        else if (!bridge.IsUp)
+            Create = () => CreateBridge(plan),
+            Addresses = plan.Ipv6 is { } ipv6 ? [ipv4, new(plan.Ipv6Gateway!, ipv6.PrefixLength)] : [ipv4],
+        };
+        PlanDiffer.Apply(host.Netlink, result, new()
         {
-            Links.Set(bridge.Index, new LinkChange { Up = true });
-            result.Edited($"set {GatewayLinks.Bridge} up");
-        }
-
-        EnsureAddress(new(bridge.Index, Ipv4.ToAddress(plan.Gateway), plan.Subnet.PrefixLength), result);
-        if (plan.Ipv6 is { } ipv6)
-        {
-            InterfaceIpv6.Enable(host.Namespace, GatewayLinks.Bridge);
-            EnsureAddress(new(bridge.Index, plan.Ipv6Gateway!, ipv6.PrefixLength), result);
-        }
-
-        return bridge.Index;
+            Links = [bridge],
+            Sysctls = plan.Ipv6 is null ? [InterfaceIpv6.Off(bridge.Name)] : InterfaceIpv6.OnWithLoopback(bridge.Name),
+        });
+        return Links.Get(bridge.Name).Index;
     }
 
-    private void EnsureAddress(InterfaceAddress wanted, KernelResult result)
+    private void CreateBridge(GatewayPlan plan)
     {
-        if (!host.Netlink.Addresses.List().Contains(wanted))
-        {
-            host.Netlink.Addresses.Add(wanted);
-            result.Edited($"gave {GatewayLinks.Bridge} the address {wanted}");
-        }
+        // Without a fixed MAC, a bridge adopts a port's MAC and changes it when that port is removed.
+        MacAddress mac = MacOf(plan.Gateway);
+        Links.CreateBridge(new() { Name = GatewayLinks.Bridge, Mac = mac, Group = OverlayNames.LinkGroup, Up = true });
+        Links.AddAlternativeName(Links.Get(GatewayLinks.Bridge).Index, GatewayLinks.FullName);
     }
 
     /// <summary>The host ends of the veths, by name.</summary>

@@ -1,34 +1,23 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.GatewayBridge;
 
 /// <summary>The sysctls that our gateway bridge depends on.</summary>
 public static class GatewaySwitches
 {
-    private const string Ipv6Forwarding = "/proc/sys/net/ipv6/conf/all/forwarding";
-    private const string Ipv6Off = "/proc/sys/net/ipv6/conf/all/disable_ipv6";
+    private const string Ipv6Forwarding = "ipv6/conf/all/forwarding";
+    private const string Ipv6Off = "ipv6/conf/all/disable_ipv6";
 
     /// <summary>Lets replies reach a client that connected to a published port on 127.0.0.1. Our nftables table blocks other traffic to the loopback.</summary>
-    private const string RouteLocalnet = $"/proc/sys/net/ipv4/conf/{GatewayLinks.Bridge}/route_localnet";
-
-    /// <summary>Set if the bridge is IPv4 only, so that containers cannot reach the host over IPv6 link-local addresses.</summary>
-    private const string DisableIPv6 = $"/proc/sys/net/ipv6/conf/{GatewayLinks.Bridge}/disable_ipv6";
+    private const string RouteLocalnet = $"ipv4/conf/{GatewayLinks.Bridge}/route_localnet";
 
     /// <summary>Sets those of the bridge, and checks that forwarding is on.</summary>
-    public static void Ensure(NetworkNamespace host, bool carriesIpv6, KernelResult result)
+    public static void Ensure(RoutingNetlink netlink, bool carriesIpv6, KernelResult result)
     {
-        host.Run(() =>
-        {
-            foreach (string path in carriesIpv6 ? [RouteLocalnet] : new[] { RouteLocalnet, DisableIPv6 })
-            {
-                if (File.Exists(path) && File.ReadAllText(path).Trim() != "1")
-                {
-                    File.WriteAllText(path, "1");
-                    result.Edited($"set {path} to 1");
-                }
-            }
-        });
-
+        PlanDiffer.Apply(netlink, result, new() { Sysctls = [(RouteLocalnet, "1")] });
+        NetworkNamespace host = netlink.Namespace;
         if (!IsForwarding(host, "all") && !IsForwarding(host, GatewayLinks.Bridge))
         {
             result.Failed(KernelObject.Setting, GatewayProblems.ForwardingOff.Raise("net.ipv4.ip_forward"));
@@ -45,15 +34,12 @@ public static class GatewaySwitches
     /// first would cost the host that protection. Our containers run under dockerd, so it is on unless the operator configured Docker otherwise.
     /// </summary>
     /// <param name="link">An interface, or "all" for net.ipv4.ip_forward. One that does not exist counts as forwarding.</param>
-    public static bool IsForwarding(NetworkNamespace host, string link)
-    {
-        string path = $"/proc/sys/net/ipv4/conf/{link}/forwarding";
-        return host.Run(() => !File.Exists(path) || File.ReadAllText(path).Trim() != "0");
-    }
+    public static bool IsForwarding(NetworkNamespace host, string link) =>
+        Sysctl.Read(host, $"ipv4/conf/{link}/forwarding") != "0";
 
     /// <summary>False if the kernel was booted without IPv6, or the operator has switched it off.</summary>
-    public static bool HasIpv6(NetworkNamespace host) => host.Run(() => File.Exists(Ipv6Off) && File.ReadAllText(Ipv6Off).Trim() == "0");
+    public static bool HasIpv6(NetworkNamespace host) => Sysctl.Read(host, Ipv6Off) == "0";
 
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
-    public static bool IsForwardingIpv6(NetworkNamespace host) => host.Run(() => File.ReadAllText(Ipv6Forwarding).Trim() != "0");
+    public static bool IsForwardingIpv6(NetworkNamespace host) => Sysctl.Read(host, Ipv6Forwarding) is not (null or "0");
 }

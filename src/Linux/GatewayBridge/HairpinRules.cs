@@ -10,9 +10,6 @@ public static class HairpinRules
 {
     private const string PortSet = "ports";
 
-    /// <summary>Tells the bridge's table of the DNAT. Asking conntrack there would turn it on for every bridge of the host. A container's own marks end at its veth.</summary>
-    private const string Mark = "0x2000000";
-
     /// <summary>
     /// The body of a table of the bridge family. It covers every protocol, with or without br_netfilter. It names the ports, because matching the bridge's name
     /// needs nft_meta_bridge, which not every kernel has.
@@ -23,7 +20,7 @@ public static class HairpinRules
             type ifname
         }
         chain isolate {
-            meta mark & {{Mark}} == 0 drop
+            meta mark & {{FirewallMark.Hairpin}} == 0 drop
         }
         chain forward {
             type filter hook forward priority filter; policy accept;
@@ -41,8 +38,8 @@ public static class HairpinRules
     /// <param name="family">"ip" or "ip6".</param>
     public static string Chains(string bridge, string family, string subnet) => $$"""
         chain hairpin_mark {
-            type filter hook prerouting priority -90; policy accept;
-            iifname "{{bridge}}" {{family}} daddr {{subnet}} ct status dnat meta mark set meta mark | {{Mark}}
+            type filter hook prerouting priority {{HookPriority.HairpinMark}}; policy accept;
+            iifname "{{bridge}}" {{family}} daddr {{subnet}} ct status dnat meta mark set meta mark | {{FirewallMark.Hairpin}}
         }
         chain hairpin_source {
             type nat hook postrouting priority srcnat; policy accept;

@@ -16,9 +16,6 @@ public static class OwnGatewayRules
 
     private const string Bridge = GatewayLinks.Bridge;
 
-    /// <summary>Runs before Docker's DNAT at -100, so that our published ports take precedence.</summary>
-    private const int BeforeDocker = -105;
-
     /// <summary>
     /// Rules for Docker's FORWARD chain. RETURN leaves traffic to Docker's bridges to Docker, which preserves its isolation. Traffic to our containers is
     /// accepted if it is a reply or for a published port; our nftables table drops the rest.
@@ -50,11 +47,11 @@ public static class OwnGatewayRules
         }
         {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
         chain prerouting {
-            type nat hook prerouting priority {{BeforeDocker}}; policy accept;
+            type nat hook prerouting priority {{HookPriority.PublishedPort}}; policy accept;
             fib daddr type local jump published
         }
         chain output {
-            type nat hook output priority {{BeforeDocker}}; policy accept;
+            type nat hook output priority {{HookPriority.PublishedPort}}; policy accept;
             {{family.Elsewhere}}fib daddr type local jump published
         }
         chain postrouting {

@@ -12,7 +12,7 @@ public static class NeighbourLimits
     /// <summary>Raises every threshold that is lower. A higher one was set on purpose.</summary>
     /// <param name="sysctlDirectory">The directory with the settings as files.</param>
     /// <returns>A message for each threshold that could not be raised.</returns>
-    public static IReadOnlyList<string> Raise(string sysctlDirectory = "/proc/sys/net")
+    public static IReadOnlyList<string> Raise(string sysctlDirectory = Sysctl.Root)
     {
         List<string> complaints = [];
         foreach (string family in new[] { "ipv4", "ipv6" })

@@ -26,22 +26,22 @@ public static class ContainerFirewallProbe
 
     private static string Body => $$"""
         chain before {
-            type filter hook input priority -400; policy accept;
+            type filter hook input priority {{HookPriority.ProbeFirst}}; policy accept;
             {{Match}} tcp flags & rst == rst accept
             {{Match}} tcp flags & syn == 0 drop
             {{Match}} counter name {{Arrived}}
         }
         chain after {
-            type filter hook input priority 400; policy accept;
+            type filter hook input priority {{HookPriority.ProbeLast}}; policy accept;
             {{Match}} tcp flags & rst == rst accept
             {{Match}} counter name {{Passed}} meta l4proto udp drop
         }
         chain before_output {
-            type filter hook output priority -400; policy accept;
+            type filter hook output priority {{HookPriority.ProbeFirst}}; policy accept;
             {{Reply}} counter name {{Replied}}
         }
         chain after_output {
-            type filter hook postrouting priority 400; policy accept;
+            type filter hook postrouting priority {{HookPriority.ProbeLast}}; policy accept;
             {{Reply}} counter name {{Left}}
         }
 

@@ -3,6 +3,7 @@ using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.Transit;
 
@@ -20,8 +21,7 @@ public sealed class IngressEnd(NetworkNamespace inside, RoutingNetlink netlink)
     /// </limit>
     private const int UdpClientsMax = 1_048_576;
 
-    /// <summary>The number of the replies' routing table, and the packet mark that selects it.</summary>
-    private const uint Replies = OverlayNames.LinkGroup + 1;
+    private const uint Replies = RoutingTable.IngressReplies;
 
     private const string FromLink = $"iifname \"{OverlayNames.IngressEnd}\"";
 
@@ -39,7 +39,7 @@ public sealed class IngressEnd(NetworkNamespace inside, RoutingNetlink netlink)
         {{UdpClients("ip", "ipv4_addr")}}
         {{UdpClients("ip6", "ipv6_addr")}}
         chain requests {
-            type filter hook input priority 450; policy accept;
+            type filter hook input priority {{HookPriority.IngressUdpClients}}; policy accept;
             {{FromLink}} update @ip_clients { ip saddr . udp sport . udp dport } accept
             {{FromLink}} update @ip6_clients { ip6 saddr . udp sport . udp dport } accept
             # The set is full. Later fragments of an IPv6 datagram have no port, and pass.
@@ -48,7 +48,7 @@ public sealed class IngressEnd(NetworkNamespace inside, RoutingNetlink netlink)
             delete @ip6_clients { ip6 saddr . udp sport . udp dport }
         }
         chain replies {
-            type route hook output priority 400; policy accept;
+            type route hook output priority {{HookPriority.ReplyRouting}}; policy accept;
             {{UdpReply("ip")}}
             {{UdpReply("ip6")}}
         }
@@ -95,29 +95,24 @@ public sealed class IngressEnd(NetworkNamespace inside, RoutingNetlink netlink)
     internal void EnsureRouting(TransitAddresses family, int link, IPAddress address)
     {
         IngressLinks.SetNeighbour(netlink, link, family.Gateway, s_broadcast);
-        netlink.Routes.AddIfMissing(new Route(new(OverlayPlan.AnyAddressLike(address), 0))
+        Route replies = new(new(OverlayPlan.AnyAddressLike(address), 0))
         {
             Table = Replies,
             Gateway = family.Gateway,
             LinkIndex = link,
             OnLink = true,
             IsOurs = true,
-        });
+        };
+        PlanDiffer.Apply(netlink, new(), new() { Routes = [replies] });
         LeadingRules rules = RulesOf(family);
         rules.Ensure(rules.Template with { Source = family.Containers }, rules.Template with { Mark = Replies });
-        if (family == TransitAddresses.V4)
-        {
-            // A local route is not listed as an address, so no program picks it as the one to advertise.
-            netlink.Routes.AddIfMissing(TransitRoutes.To(address, link) with { IsLocal = true });
-            return;
-        }
 
-        // IPv6 lets a socket send only from a real address.
-        InterfaceAddress own = new(link, address, 128);
-        if (!netlink.Addresses.List().Contains(own))
-        {
-            netlink.Addresses.Add(own);
-        }
+        // A local route is not listed as an address, so no program picks it as the one to advertise. But IPv6 lets a
+        // socket send only from a real address.
+        NamespacePlan own = family == TransitAddresses.V4
+            ? new() { Routes = [TransitRoutes.To(address, link) with { IsLocal = true }] }
+            : new() { Links = [new(OverlayNames.IngressEnd) { Addresses = [PlannedLink.Alone(address)] }] };
+        PlanDiffer.Apply(netlink, new(), own);
     }
 
     private static string UdpClients(string ip, string type) => $$"""

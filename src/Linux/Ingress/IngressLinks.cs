@@ -4,6 +4,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Transit;
 
 namespace MeshNet.Linux.Ingress;
@@ -13,7 +14,7 @@ namespace MeshNet.Linux.Ingress;
 /// container's namespace, and does not depend on the networks that the container is connected to.
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
-public sealed class IngressLinks(NetworkNamespace host, RoutingNetlink netlink)
+public sealed class IngressLinks(RoutingNetlink netlink)
 {
     /// <summary>All of the links, for nftables.</summary>
     public const string Names = $"\"{OverlayNames.IngressPrefix}*\"";
@@ -25,23 +26,16 @@ public sealed class IngressLinks(NetworkNamespace host, RoutingNetlink netlink)
     {
         // Programs derive their ids from a MAC, so each container has its own. udev would replace a random one.
         MacAddress mac = MacAddress.LocallyAdministered(Convert.ToUInt64(EndpointRecord.ShortId(containerId), 16));
-        Link link = EnsureVeth(NameOf(containerId), container.Namespace, mac);
-        Configure(host, netlink, link, mtu, hasIpv6);
-        Link end = container.Netlink.Links.Get(OverlayNames.IngressEnd);
-        Configure(container.Namespace, container.Netlink, end, mtu, hasIpv6);
-        InterfaceAddress own = new(link.Index, TransitAddresses.V4.Gateway, 32);
-        if (!netlink.Addresses.List().Contains(own))
-        {
-            netlink.Addresses.Add(own);
-        }
-
+        PlannedLink veth = Veth(NameOf(containerId), container.Namespace, mac) with { Mtu = mtu };
+        Link link = Configure(netlink, veth, hasIpv6);
+        Link end = Configure(container.Netlink, new(OverlayNames.IngressEnd) { Mtu = mtu }, hasIpv6);
         TransitAddresses[] families = hasIpv6 ? [TransitAddresses.V4, TransitAddresses.V6] : [TransitAddresses.V4];
         foreach (TransitAddresses family in families)
         {
             IPAddress address = family.ContainerOn(link.Index);
             container.EnsureRouting(family, end.Index, address);
             SetNeighbour(netlink, link.Index, address, end.Mac ?? mac);
-            netlink.Routes.AddIfMissing(TransitRoutes.To(address, link.Index));
+            PlanDiffer.Apply(netlink, new(), new() { Routes = [TransitRoutes.To(address, link.Index)] });
         }
 
         return TransitAddresses.V4.ContainerOn(link.Index);
@@ -66,43 +60,33 @@ public sealed class IngressLinks(NetworkNamespace host, RoutingNetlink netlink)
         }
     }
 
-    /// <summary>Neither end gets a link-local address, at which the host's own services would be offered.</summary>
-    private static void Configure(NetworkNamespace inside, RoutingNetlink side, Link link, int mtu, bool hasIpv6)
+    private static Link Configure(RoutingNetlink side, PlannedLink link, bool hasIpv6)
     {
-        Sysctl.Ensure(inside, $"ipv6/conf/{link.Name}/addr_gen_mode", "1");
-        Sysctl.Ensure(inside, $"ipv6/conf/{link.Name}/accept_ra", "0");
-        if (!link.IsUp || link.Mtu != mtu)
-        {
-            side.Links.Set(link.Index, new LinkChange { Up = true, Mtu = mtu });
-        }
-
         // IPv6 is off on a new link, where it would add a multicast route. Once on, it stays for open connections.
-        if (hasIpv6 || !link.IsUp)
+        bool isInUse = side.Links.Find(link.Name) is { IsUp: true } present && link.IsOutdated?.Invoke(present) != true;
+        ImmutableArray<(string, string)> withoutIpv6 =
+            isInUse ? [] : [.. InterfaceIpv6.Silent(link.Name), InterfaceIpv6.Off(link.Name)];
+        PlanDiffer.Apply(side, new(), new()
         {
-            Sysctl.Ensure(inside, $"ipv6/conf/{link.Name}/disable_ipv6", hasIpv6 ? "0" : "1");
-        }
+            Links = [link],
+            Sysctls = hasIpv6 ? InterfaceIpv6.OnWithoutLinkLocal(link.Name) : withoutIpv6,
+        });
+        return side.Links.Get(link.Name);
     }
 
-    private Link EnsureVeth(string name, NetworkNamespace container, MacAddress mac)
+    private PlannedLink Veth(string name, NetworkNamespace container, MacAddress mac) => new(name)
     {
-        if (netlink.Links.Find(name) is { Group: OverlayNames.LinkGroup } present)
-        {
-            if (present.PeerNamespaceId is { } peer && peer == netlink.Namespaces.Find(container))
-            {
-                return present;
-            }
-
-            // The container has restarted, and the kernel has not yet freed its former namespace.
-            netlink.Links.Delete(present.Index);
-        }
-
-        netlink.Links.CreateVeth(new NewVeth
+        Create = () => netlink.Links.CreateVeth(new NewVeth
         {
             Name = name,
             Mac = mac,
             Group = OverlayNames.LinkGroup,
             Peer = new VethPeer { Name = OverlayNames.IngressEnd, Mac = mac, Namespace = container },
-        });
-        return netlink.Links.Get(name);
-    }
+        }),
+
+        // After a container's restart, the kernel may not yet have freed its former namespace.
+        IsOutdated = present => present.Group == OverlayNames.LinkGroup
+            && (present.PeerNamespaceId is not { } peer || peer != netlink.Namespaces.Find(container)),
+        Addresses = [PlannedLink.Alone(TransitAddresses.V4.Gateway)],
+    };
 }

@@ -44,7 +44,7 @@ public static class IngressRules
     public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params int[] uplinks) => $$"""
         {{Forwarding([.. routes.Select(route => route with { Targets = Translated(route), ProxiedClients = [] })], TransitAddresses.V4, addresses, uplinks)}}
         chain output {
-            type nat hook output priority -104; policy accept;
+            type nat hook output priority {{HookPriority.IngressPort}}; policy accept;
             ip daddr 127.0.0.0/8 accept
             {{Entry(addresses, "ip")}}
         }
@@ -83,7 +83,7 @@ public static class IngressRules
             {{string.Concat(routes.Select(route => UnlistedHosts(route, family) + Port(route)))}}
             }
             chain prerouting {
-                type nat hook prerouting priority -104; policy accept;
+                type nat hook prerouting priority {{HookPriority.IngressPort}}; policy accept;
                 iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
                 meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iif != {uplink} "))}}accept
             {{string.Concat(open.Select(RangeRules.SkipListeners))}}
@@ -92,7 +92,7 @@ public static class IngressRules
             {{UdpSources(routes, family)}}
             # An ingress link carries only replies. The transit table makes those for other hosts forwardable.
             chain links {
-                type filter hook prerouting priority -199; policy accept;
+                type filter hook prerouting priority {{HookPriority.IngressLink}}; policy accept;
                 iifname != {{IngressLinks.Names}} accept
                 ct direction reply ct original {{ip}} daddr {{family.Hosts}} accept
                 ct direction reply meta pkttype set host accept
@@ -101,14 +101,14 @@ public static class IngressRules
             # A packet whose link is missing must not take the default route.
             # Docker's nftables backend accepts an unpublished port on its bridges only by a mark.
             chain forward {
-                type filter hook forward priority -1; policy accept;
+                type filter hook forward priority {{HookPriority.BeforeFilter}}; policy accept;
                 oifname {{IngressLinks.Names}} ct status dnat accept
                 {{ip}} daddr {{family.Containers}} drop
             {{string.Concat(Hops(routes.SelectMany(route => route.Targets)).Select(Guard))}}
             {{string.Concat(routes.SelectMany(Marks))}}
             }
             chain own_connections {
-                type filter hook output priority -105; policy accept;
+                type filter hook output priority {{HookPriority.IngressOwnCalls}}; policy accept;
                 {{ip}} daddr {{family.Containers}} oifname != {{IngressLinks.Names}} oifname != "lo" drop
             {{string.Concat(routes.Except(open).Select(route => ClosedHere(route, family)))}}
             }
@@ -146,7 +146,7 @@ public static class IngressRules
             .Distinct());
         return sources.Length == 0 ? "" : $$"""
             chain udp_sources {
-                type filter hook prerouting priority -350; policy accept;
+                type filter hook prerouting priority {{HookPriority.IngressUdpSource}}; policy accept;
                 meta l4proto udp {{family.Keyword}} saddr set iifname map { {{sources}} }
             }
             """;
@@ -227,7 +227,7 @@ public static class IngressRules
     private static IEnumerable<string> Marks(IngressRoute route) => route.Targets.Where(IsOnBridge).Select(target => string.Create(
         CultureInfo.InvariantCulture,
         $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {PortOf(route, target)} "
-        + $"meta mark set meta mark | {BridgeRules.Mark}\n"));
+        + $"meta mark set meta mark | {FirewallMark.Accepted}\n"));
 
     private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
         string.Create(CultureInfo.InvariantCulture, $"        ip daddr {target.Address} {PortOf(route, target)} ct status dnat masquerade\n"));

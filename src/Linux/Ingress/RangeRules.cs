@@ -26,12 +26,12 @@ public static class RangeRules
         {{string.Concat(routes.Select(route => SkipTaken(route) + Redirect(route)))}}
         }
         chain prerouting {
-            type nat hook prerouting priority -99; policy accept;
+            type nat hook prerouting priority {{HookPriority.IngressRangeProxy}}; policy accept;
         {{string.Concat(routes.Select(SkipListeners))}}
             {{entry}}
         }
         chain output {
-            type nat hook output priority -99; policy accept;
+            type nat hook output priority {{HookPriority.IngressRangeProxy}}; policy accept;
             {{entry}}
         }
 

@@ -18,7 +18,7 @@ public static class NamespaceFile
             throw new IOException($"create network namespace {path}: there is one already; open it or delete it first.");
         }
 
-        using NetworkNamespace created = NetworkNamespace.Create();
+        using NetworkNamespace created = NamespaceFile.CreateUnmounted();
         Keep(created, path);
         return NetworkNamespace.Open(path);
     }
@@ -85,4 +85,11 @@ public static class NamespaceFile
 
     /// <summary>The loopback is the first link of every namespace.</summary>
     private const int LoopbackIndex = 1;
+
+    /// <summary>Makes a namespace, with its loopback up, that only the handle keeps alive.</summary>
+    public static NetworkNamespace CreateUnmounted() => DedicatedThread.Run(() =>
+    {
+        UnshareNetwork();
+        return NetworkNamespace.OpenCurrent();
+    });
 }

@@ -25,13 +25,6 @@ public sealed class NetworkNamespace : IDisposable
     /// <summary>For netlink messages that refer to the namespace. Keep this object alive until the kernel has read them.</summary>
     internal int DescriptorNumber => _descriptor.Number;
 
-    /// <summary>Makes a namespace, with its loopback up, that only the handle keeps alive.</summary>
-    public static NetworkNamespace Create() => DedicatedThread.Run(() =>
-    {
-        NamespaceFile.UnshareNetwork();
-        return OpenCurrent();
-    });
-
     /// <summary>The calling thread's own.</summary>
     public static NetworkNamespace OpenCurrent() => Open("/proc/thread-self/ns/net", "the current network namespace");
 

@@ -20,7 +20,7 @@ public static class UserNamespace
     {
         try
         {
-            using NetworkNamespace scratch = NetworkNamespace.Create();
+            using NetworkNamespace scratch = NamespaceFile.CreateUnmounted();
             NftablesRunner.Run("table ip probe { chain probe { udp sport set 1; }; }", scratch);
             return false;
         }

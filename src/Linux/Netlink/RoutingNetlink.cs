@@ -11,10 +11,12 @@ namespace MeshNet.Linux.Netlink;
 public sealed class RoutingNetlink : IDisposable
 {
     private readonly NetlinkSocket _socket;
+    private readonly NetworkNamespace? _namespace;
 
-    private RoutingNetlink(NetlinkSocket socket)
+    private RoutingNetlink(NetlinkSocket socket, NetworkNamespace? inside)
     {
         _socket = socket;
+        _namespace = inside;
         Links = new LinkOperations(socket);
         Addresses = new AddressOperations(socket);
         Routes = new RouteOperations(socket);
@@ -40,14 +42,19 @@ public sealed class RoutingNetlink : IDisposable
 
     public NamespaceOperations Namespaces { get; }
 
+    /// <summary>The namespace that this was opened for, which its opener must keep open.</summary>
+    internal NetworkNamespace Namespace =>
+        _namespace ?? throw new InvalidOperationException("the netlink socket was opened without a namespace");
+
     internal RuleOperations Rules { get; }
 
     internal ClsactHook Clsact { get; }
 
     /// <summary>The calling thread's network namespace.</summary>
-    public static RoutingNetlink Open() => new(NetlinkSocket.Open());
+    public static RoutingNetlink Open() => new(NetlinkSocket.Open(), null);
 
-    public static RoutingNetlink Open(NetworkNamespace networkNamespace) => new(NetlinkSocket.Open(networkNamespace));
+    public static RoutingNetlink Open(NetworkNamespace networkNamespace) =>
+        new(NetlinkSocket.Open(networkNamespace), networkNamespace);
 
     public void Dispose() => _socket.Dispose();
 }

@@ -226,7 +226,7 @@ public sealed class NftablesTable(
 
     private TableContents LoadInScratchNamespace(string definition)
     {
-        using NetworkNamespace scratch = NetworkNamespace.Create();
+        using NetworkNamespace scratch = NamespaceFile.CreateUnmounted();
         using RoutingNetlink netlink = RoutingNetlink.Open(scratch);
         foreach (string link in links)
         {

@@ -1,6 +1,7 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
@@ -12,34 +13,22 @@ internal static class ContainerEnd
     private static readonly IPNetwork s_multicast = new(IPAddress.Parse("224.0.0.0"), 4);
 
     /// <summary>Sets the link up and adds its missing addresses and routes.</summary>
-    public static void Configure(OverlayPlan plan, OverlayLink endpoint, NetworkNamespace container, RoutingNetlink inside, string name)
+    public static void Configure(OverlayPlan plan, OverlayLink endpoint, RoutingNetlink inside, string name)
     {
-        if (plan.Ipv6 is not null)
-        {
-            InterfaceIpv6.Enable(container, name);
-        }
-
-        Link link = inside.Links.Get(name);
-        IReadOnlyList<InterfaceAddress> present = inside.Addresses.List();
-        IEnumerable<InterfaceAddress> wanted = plan.AddressesOf(endpoint.Address).Select(address => new InterfaceAddress(link.Index, address.Address, address.PrefixLength));
-        foreach (InterfaceAddress address in wanted.Except(present))
-        {
-            inside.Addresses.Add(address);
-        }
-
-        inside.Links.Set(link.Index, new LinkChange { Up = true });
         IEnumerable<IPNetwork> subnets = plan.SubnetsBeside(endpoint.Address).Select(subnet => subnet.ToNetwork());
-        IReadOnlyList<Route> routes = inside.Routes.List();
-        foreach (IPNetwork destination in (plan.Snoops ? subnets.Append(s_multicast) : subnets).Except(routes.Select(route => route.Destination)))
+        IEnumerable<IPNetwork> wanted = plan.Snoops ? subnets.Append(s_multicast) : subnets;
+        IEnumerable<IPNetwork> routed = inside.Routes.List().Select(route => route.Destination);
+        List<Route> routes = [.. wanted.Except(routed).Select(destination => new Route(destination))];
+        if (plan.Ipv6Gateway is { } gateway)
         {
-            inside.Routes.Add(new Route(destination) { LinkIndex = link.Index });
+            // This default route is a fallback for a container that has no other.
+            routes.Add(new(new(IPAddress.IPv6Any, 0)) { Gateway = gateway, Metric = OverlayGateway.LastMetric });
         }
 
-        // An IPv6 default route, as a fallback for when the container has no other.
-        IPNetwork outside = new(IPAddress.IPv6Any, 0);
-        if (plan.Ipv6Gateway is { } gateway && !routes.Any(route => route.Destination.Equals(outside) && route.Metric == OverlayGateway.LastMetric))
+        PlanDiffer.Apply(inside, new(), new()
         {
-            inside.Routes.Add(new Route(outside) { Gateway = gateway, LinkIndex = link.Index, Metric = OverlayGateway.LastMetric });
-        }
+            Links = [new(name) { Addresses = [.. plan.AddressesOf(endpoint.Address)], Routes = [.. routes] }],
+            Sysctls = plan.Ipv6 is null ? [] : InterfaceIpv6.OnWithLoopback(name),
+        });
     }
 }

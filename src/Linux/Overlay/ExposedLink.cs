@@ -1,5 +1,6 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Overlay;
@@ -11,30 +12,23 @@ public static class ExposedLink
     /// <exception cref="IOException">The kernel refused.</exception>
     public static void Ensure(OverlayHost host, Link link, ImmutableArray<SubnetAddress> addresses, ImmutableArray<IPNetwork> subnets, KernelResult result)
     {
-        InterfaceAddress[] missing = [.. addresses.Select(own => new InterfaceAddress(link.Index, own.Address, own.PrefixLength)).Except(host.Netlink.Addresses.List())];
+        PlanDiffer.Apply(host.Netlink, result, new()
+        {
+            Links = [new(link.Name) { Addresses = addresses }],
+
+            // With IPv6 on, an IPv4 network would reach the host at a link-local address too.
+            Sysctls = addresses.Any(own => own.IsIpv6) ? InterfaceIpv6.On(link.Name) : [InterfaceIpv6.Off(link.Name)],
+        });
+
+        // The kernel has added the routes to the addresses' own subnets by now.
+        IEnumerable<IPNetwork> routed = host.Netlink.Routes.List()
+            .Where(route => route.LinkIndex == link.Index)
+            .Select(route => route.Destination);
+        Route[] missing = [.. subnets.Except(routed).Select(subnet => new Route(subnet) { LinkIndex = link.Index })];
         if (missing.Length > 0)
         {
-            // Otherwise an IPv4 network would reach the host at a link-local address too.
-            Action<string> setIpv6 = addresses.Any(own => own.IsIpv6) ? InterfaceIpv6.Enable : InterfaceIpv6.Disable;
-            host.Namespace.Run(() => setIpv6(link.Name));
-        }
-
-        if (!link.IsUp)
-        {
-            host.Netlink.Links.Set(link.Index, new LinkChange { Up = true });
-            result.Edited($"set {link.Name} up");
-        }
-
-        foreach (InterfaceAddress address in missing)
-        {
-            host.Netlink.Addresses.Add(address);
-            result.Edited($"gave {link.Name} the address {address}");
-        }
-
-        foreach (IPNetwork subnet in subnets.Except(host.Netlink.Routes.List().Where(route => route.LinkIndex == link.Index).Select(route => route.Destination)))
-        {
-            host.Netlink.Routes.Add(new Route(subnet) { LinkIndex = link.Index });
-            result.Edited($"added the route to {subnet}");
+            // With a predicate the differ compares routes, and so reports one that another program has taken.
+            PlanDiffer.Apply(host.Netlink, result, new() { Routes = [.. missing], PrunesRoute = _ => false });
         }
     }
 }

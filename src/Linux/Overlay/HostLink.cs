@@ -1,3 +1,4 @@
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 
 namespace MeshNet.Linux.Overlay;
@@ -6,7 +7,7 @@ namespace MeshNet.Linux.Overlay;
 /// <param name="portName">The name of the end in the overlay's namespace.</param>
 /// <param name="endName">The name of the end in the host's namespace.</param>
 /// <param name="isOnBridge">The overlay's end is a port of its bridge.</param>
-internal sealed class HostLink(OverlayHost host, LinkOperations inside, string portName, string endName, bool isOnBridge = true)
+internal sealed class HostLink(IHostNamespace host, LinkOperations inside, string portName, string endName, bool isOnBridge = true)
 {
     /// <summary>Creates or repairs the veth.</summary>
     /// <param name="mac">The MAC of the host's end; null: any.</param>

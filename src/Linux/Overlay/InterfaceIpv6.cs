@@ -1,46 +1,39 @@
-using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Host;
 
 namespace MeshNet.Linux.Overlay;
 
-/// <summary>IPv6 on an interface. Docker switches it off in every container that has it on no network of Docker's own.</summary>
+/// <summary>The sysctls for IPv6 on one interface.</summary>
 public static class InterfaceIpv6
 {
-    private const string Settings = "/proc/sys/net/ipv6/conf";
+    /// <summary>Without IPv6, an interface has no link-local address to be reached at.</summary>
+    public static (string, string) Off(string link) => Setting(link, "disable_ipv6", "1");
 
-    /// <summary>No duplicate address detection, since the mesh allocates addresses; no router advertisements, since an overlay has no routers.</summary>
-    private static readonly (string Switch, string Value)[] s_switches = [("accept_dad", "0"), ("accept_ra", "0"), ("disable_ipv6", "0")];
+    /// <summary>The mesh allocates addresses and has no routers, so DAD and router advertisements are off.</summary>
+    /// <exception cref="IOException">The kernel has no IPv6.</exception>
+    public static ImmutableArray<(string, string)> On(string link) => Sysctl.KernelHasIpv6
+        ? [Setting(link, "accept_dad", "0"), Setting(link, "accept_ra", "0"), Enabled(link)]
+        : throw new IOException(
+            "this host's kernel was booted without IPv6 (ipv6.disable=1), but the network uses it: "
+            + "boot with IPv6 enabled");
 
-    /// <summary>Disables IPv6 on an interface of the calling thread's namespace, so that it has no address to be reached at.</summary>
-    public static void Disable(string name)
-    {
-        string path = $"{Settings}/{name}/disable_ipv6";
-        // Absent where the kernel was booted without IPv6.
-        if (File.Exists(path) && File.ReadAllText(path).Trim() != "1")
-        {
-            File.WriteAllText(path, "1");
-        }
-    }
+    /// <summary>
+    /// Docker switches IPv6 off in a container that has it on no network of Docker's own. That includes the loopback,
+    /// which carries what the container sends to its own address.
+    /// </summary>
+    /// <exception cref="IOException">The kernel has no IPv6.</exception>
+    public static ImmutableArray<(string, string)> OnWithLoopback(string link) => [.. On(link), Enabled("lo")];
 
-    /// <exception cref="IOException">The kernel has no IPv6, or refuses.</exception>
-    public static void Enable(NetworkNamespace container, string name) => container.Run(() =>
-    {
-        Enable(name);
-        // What a container sends to its own address goes over its loopback.
-        File.WriteAllText($"{Settings}/lo/disable_ipv6", "0");
-    });
+    /// <summary>The host's own services would be offered at a link-local address.</summary>
+    public static ImmutableArray<(string, string)> OnWithoutLinkLocal(string link) => [.. Silent(link), Enabled(link)];
 
-    /// <summary>For the calling thread's namespace.</summary>
-    /// <exception cref="IOException">The kernel has no IPv6, or refuses.</exception>
-    internal static void Enable(string name)
-    {
-        if (!Directory.Exists(Settings))
-        {
-            throw new IOException("this host's kernel was booted without IPv6 (ipv6.disable=1), but the network uses it: boot with IPv6 enabled");
-        }
+    /// <summary>The interface configures no address by itself, even if IPv6 is switched on later.</summary>
+    public static ImmutableArray<(string, string)> Silent(string link) =>
+        [NoLinkLocal(link), Setting(link, "accept_ra", "0")];
 
-        foreach ((string key, string value) in s_switches)
-        {
-            File.WriteAllText($"{Settings}/{name}/{key}", value);
-        }
-    }
+    public static (string, string) NoLinkLocal(string link) => Setting(link, "addr_gen_mode", "1");
+
+    private static (string, string) Enabled(string link) => Setting(link, "disable_ipv6", "0");
+
+    private static (string, string) Setting(string link, string name, string value) =>
+        ($"ipv6/conf/{link}/{name}", value);
 }

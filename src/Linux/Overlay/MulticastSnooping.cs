@@ -1,8 +1,10 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.OverlayRules;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -12,11 +14,6 @@ namespace MeshNet.Linux.Overlay;
 /// </summary>
 internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink netlink)
 {
-    private const string Settings = $"/proc/sys/net/ipv6/conf/{OverlayNames.Bridge}";
-
-    /// <summary>An MLD querier needs a link-local address. It never leaves the host, so all hosts use the same: "mesh" in ASCII.</summary>
-    private static readonly IPAddress s_querier = IPAddress.Parse("fe80::6d65:7368");
-
     private readonly NftablesTable _table = new(MulticastRules.Table, [MulticastRules.Limited], MulticastRules.Body, hidden);
 
     /// <summary>Reconciles the filter on multicast to other hosts. Called before the VXLAN device is created.</summary>
@@ -37,22 +34,14 @@ internal sealed class MulticastSnooping(NetworkNamespace hidden, RoutingNetlink 
     public void Begin(int bridgeIndex, int vxlanIndex)
     {
         netlink.Links.Snoop(bridgeIndex, vxlanIndex);
-        InterfaceAddress querier = new(bridgeIndex, s_querier, 64);
-        if (hidden.Run(SilenceIpv6) && !netlink.Addresses.List().Contains(querier))
+        string solicitations = $"ipv6/conf/{OverlayNames.Bridge}/router_solicitations";
+        if (Sysctl.Read(hidden, solicitations) is not null)
         {
-            netlink.Addresses.Add(querier);
+            PlanDiffer.Apply(netlink, new(), new()
+            {
+                Links = [new(OverlayNames.Bridge) { Addresses = [new(ReservedRange.MldQuerier, 64)] }],
+                Sysctls = [(solicitations, "0")],
+            });
         }
-    }
-
-    /// <summary>False where the kernel was booted without IPv6.</summary>
-    private static bool SilenceIpv6()
-    {
-        if (!Directory.Exists(Settings))
-        {
-            return false;
-        }
-
-        File.WriteAllText($"{Settings}/router_solicitations", "0");
-        return true;
     }
 }

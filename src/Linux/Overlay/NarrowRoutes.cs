@@ -10,8 +10,7 @@ namespace MeshNet.Linux.Overlay;
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 public sealed class NarrowRoutes(RoutingNetlink netlink)
 {
-    /// <summary>"mesh" in ASCII, like the group of our links.</summary>
-    public const uint Table = OverlayNames.LinkGroup;
+    public const uint Table = RoutingTable.NarrowPaths;
 
     private readonly LeadingRules _rules = new(netlink, AddressFamily.InterNetwork, Table);
 

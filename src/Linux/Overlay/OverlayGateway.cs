@@ -1,6 +1,7 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -10,12 +11,17 @@ public static class OverlayGateway
     /// <summary>The metric of a container's default route via the gateway: any other default route wins.</summary>
     public const uint LastMetric = 4096;
 
-    private const string Settings = "/proc/sys/net";
+    /// <summary>
+    /// A namespace inherits the host's forwarding, and packets routed by an overlay's bridge would bypass the rules
+    /// between containers.
+    /// </summary>
+    private static readonly (string, string)[] s_noForwarding =
+        [("ipv4/conf/all/forwarding", "0"), ("ipv6/conf/all/forwarding", "0")];
 
     internal static void EnsureOnBridge(OverlayNamespace hidden, OverlayPlan plan, KernelResult result)
     {
-        hidden.Namespace.Run(StopForwarding);
-        EnsureAddresses(plan, hidden.Netlink, hidden.Namespace, hidden.Netlink.Links.Get(OverlayNames.Bridge), result);
+        PlanDiffer.Apply(hidden.Netlink, new(), new() { Sysctls = [.. s_noForwarding] });
+        EnsureAddresses(plan, hidden.Netlink, OverlayNames.Bridge, result);
     }
 
     /// <summary>
@@ -36,7 +42,7 @@ public static class OverlayGateway
             }
 
             (_, Link end) = new HostLink(host, links, OverlayNames.GatewayPort, name).Ensure(plan, plan.GatewayMac, result);
-            EnsureAddresses(plan, host.Netlink, host.Namespace, end, result);
+            EnsureAddresses(plan, host.Netlink, end.Name, result);
         }
         catch (IOException refusal)
         {
@@ -45,44 +51,13 @@ public static class OverlayGateway
     }
 
     /// <summary>Gives a link the gateway's addresses and no others.</summary>
-    private static void EnsureAddresses(OverlayPlan plan, RoutingNetlink netlink, NetworkNamespace where, Link link, KernelResult result)
+    private static void EnsureAddresses(OverlayPlan plan, RoutingNetlink netlink, string link, KernelResult result)
     {
-        InterfaceAddress[] wanted = [.. plan.Gateways.SelectMany(plan.AddressesOf).Select(own => new InterfaceAddress(link.Index, own.Address, own.PrefixLength))];
-
-        // Skip link-local addresses: the kernel's own and the MLD querier's.
-        InterfaceAddress[] present = [.. netlink.Addresses.List().Where(address => address.LinkIndex == link.Index && !address.Address.IsIPv6LinkLocal)];
-        foreach (InterfaceAddress unknown in present.Except(wanted))
+        ImmutableArray<SubnetAddress> addresses = [.. plan.Gateways.SelectMany(plan.AddressesOf)];
+        PlanDiffer.Apply(netlink, result, new()
         {
-            netlink.Addresses.Delete(unknown);
-            result.Edited($"removed address {unknown} of {link.Name}");
-        }
-
-        foreach (InterfaceAddress missing in wanted.Except(present))
-        {
-            if (missing.Address.AddressFamily == AddressFamily.InterNetworkV6)
-            {
-                where.Run(() => InterfaceIpv6.Enable(link.Name));
-            }
-
-            netlink.Addresses.Add(missing);
-            result.Edited($"gave {link.Name} the address {missing}");
-        }
-    }
-
-    /// <summary>
-    /// Disables forwarding in the calling thread's namespace, which inherited the host's settings. Packets routed by an overlay's bridge would bypass the rules
-    /// between containers.
-    /// </summary>
-    private static void StopForwarding()
-    {
-        foreach (string family in new[] { "ipv4", "ipv6" })
-        {
-            string path = $"{Settings}/{family}/conf/all/forwarding";
-            // Absent where the kernel was booted without IPv6.
-            if (File.Exists(path) && File.ReadAllText(path).Trim() != "0")
-            {
-                File.WriteAllText(path, "0");
-            }
-        }
+            Links = [new(link) { Addresses = addresses, PrunesAddress = _ => true }],
+            Sysctls = addresses.Any(own => own.IsIpv6) ? InterfaceIpv6.On(link) : [],
+        });
     }
 }

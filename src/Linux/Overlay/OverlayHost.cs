@@ -1,4 +1,5 @@
 using MeshNet.Linux.Clients;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.WireGuard;
@@ -6,7 +7,7 @@ using MeshNet.Linux.WireGuard;
 namespace MeshNet.Linux.Overlay;
 
 /// <summary>The host side of all overlays: the namespace with their UDP sockets and the veth ends that Docker has yet to move.</summary>
-public sealed class OverlayHost : IDisposable
+public sealed class OverlayHost : IHostNamespace, IDisposable
 {
     /// <param name="hostNamespace">The host's network namespace; this object disposes of it.</param>
     /// <param name="namespaceDirectory">Where the namespaces of the overlays are mounted.</param>
@@ -37,7 +38,7 @@ public sealed class OverlayHost : IDisposable
 
     public ClientGateway Clients { get; }
 
-    internal PeerRedirect PeerRedirect { get; set; } = PeerRedirect.OfThisKernel;
+    public PeerRedirect PeerRedirect { get; internal set; } = PeerRedirect.OfThisKernel;
 
     /// <summary>The host that the calling thread is on.</summary>
     public static OverlayHost OpenCurrent() => new(NetworkNamespace.OpenCurrent());

@@ -213,7 +213,7 @@ public sealed class OverlayNetwork : IDisposable
             }
         }
 
-        ContainerEnd.Configure(Plan!, endpoint, container, inside, name);
+        ContainerEnd.Configure(Plan!, endpoint, inside, name);
     }
 
     /// <summary>

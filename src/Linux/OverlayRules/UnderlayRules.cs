@@ -69,14 +69,14 @@ internal static class UnderlayRules
             ct original ip6 saddr != @{{OwnIPv6}} goto refuse_container
         }
         chain postrouting {
-            type filter hook postrouting priority 300; policy accept;
+            type filter hook postrouting priority {{HookPriority.AfterSourceNat}}; policy accept;
             udp dport {{port}} ct status snat goto masqueraded
         }
         # Packets of containers in the host's network have a socket owner, and those of the kernel's VXLAN do not. A packet without
         # the VXLAN flag, such as a probe of `meshnet doctor`, is never decapsulated.
         chain sockets {
             @th,64,8 & 0x8 == 0x0 accept
-            meta mark & {{ExposeMark.Value}} != 0 accept
+            meta mark & {{FirewallMark.OwnVxlan}} != 0 accept
             counter name {{Containers}} drop
         }
         chain output {

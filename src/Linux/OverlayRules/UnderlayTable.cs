@@ -1,3 +1,4 @@
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
@@ -8,7 +9,7 @@ namespace MeshNet.Linux.OverlayRules;
 /// <param name="host">The host.</param>
 /// <param name="port">The VXLAN port.</param>
 /// <param name="noteFile">Records which table was created, so that it is removed when the port changes. Like the tables, the file must not survive a reboot.</param>
-public sealed class UnderlayTable(OverlayHost host, ushort port, string noteFile)
+public sealed class UnderlayTable(IHostNamespace host, ushort port, string noteFile)
 {
     private readonly NftablesTable _table = new(
         UnderlayRules.Table(port), [UnderlayRules.Strangers, UnderlayRules.Containers], UnderlayRules.Body(port), host.Namespace);

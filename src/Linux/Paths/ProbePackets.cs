@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;

@@ -1,15 +1,16 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Paths;
 
 /// <summary>Forwarding between the peers of the WireGuard device. The kernel does it, so it outlives the daemon.</summary>
-internal sealed class TunnelRelay(NetworkNamespace inside, string device)
+internal sealed class TunnelRelay(RoutingNetlink netlink, string device)
 {
     public const string Table = "ip meshnet_relay";
 
-    private const string Settings = "/proc/sys/net/ipv4";
-    private const string Forwarding = "ip_forward";
+    private const string Forwarding = "ipv4/ip_forward";
 
     /// <summary>
     /// The receiver accepts from this host's peer entry only this host's address, so that becomes the source. This host's own pings into the inner tunnel keep theirs,
@@ -31,34 +32,28 @@ internal sealed class TunnelRelay(NetworkNamespace inside, string device)
     /// <exception cref="IOException">The kernel refused.</exception>
     public void Ensure(TunnelPlan plan, KernelResult result)
     {
-        NftablesTable table = new(Table, [], Body(device, plan.Addresses?.Source ?? IPAddress.Any), inside);
-        if (plan is { Relays: true, Addresses: not null })
+        if (plan is { Relays: true, Addresses: { } own })
         {
-            result.Edited(table.Ensure());
+            PlanDiffer.Apply(netlink, result, new()
+            {
+                Tables = [(Table, Body(device, own.Source))],
 
-            // Packets leave by the device on which they came, and the kernel sends redirects if either setting allows it.
-            result.Edited(Set("conf/all/send_redirects", "0"));
-            result.Edited(Set($"conf/{device}/send_redirects", "0"));
-            result.Edited(Set(Forwarding, "1"));
+                // Packets leave by the device on which they came, and either setting makes the kernel send redirects.
+                Sysctls =
+                [
+                    ("ipv4/conf/all/send_redirects", "0"),
+                    ($"ipv4/conf/{device}/send_redirects", "0"),
+                    (Forwarding, "1"),
+                ],
+            });
         }
-        else if (Get(Forwarding) != "0" && !(plan is { KeepsUnknown: true, Addresses: null } && table.Read() is not null))
+        else if (Sysctl.Read(netlink.Namespace, Forwarding) != "0" && !MayStillRelay())
         {
             // A new namespace inherits the host's setting.
-            result.Edited(Set(Forwarding, "0"));
-            result.Edited(table.Delete());
-        }
-    }
-
-    private string Get(string setting) => inside.Run(() => File.ReadAllText($"{Settings}/{setting}").Trim());
-
-    private string? Set(string setting, string value)
-    {
-        if (Get(setting) == value)
-        {
-            return null;
+            PlanDiffer.Apply(netlink, result, new() { Tables = [(Table, null)], Sysctls = [(Forwarding, "0")] });
         }
 
-        inside.Run(() => File.WriteAllText($"{Settings}/{setting}", value));
-        return $"set {setting} to {value} in the tunnel's namespace";
+        bool MayStillRelay() =>
+            plan is { KeepsUnknown: true, Addresses: null } && NftablesTable.Names(netlink.Namespace).Contains(Table);
     }
 }

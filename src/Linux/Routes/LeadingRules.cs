@@ -1,3 +1,4 @@
+using MeshNet.Linux.Plans;
 using static MeshNet.Linux.Interop.RouteConstants;
 
 namespace MeshNet.Linux.Routes;
@@ -32,17 +33,11 @@ internal sealed class LeadingRules(RoutingNetlink netlink, AddressFamily family,
             .Append(MainPriority)
             .Min();
         PolicyRule[] present = [.. all.Where(rule => rule.Table == table)];
-        PolicyRule[] wanted = [.. selectors.Select(rule => rule with { Priority = next - 1 })];
-        foreach (PolicyRule missing in wanted.Except(present))
+        PlanDiffer.Apply(netlink, new(), new()
         {
-            netlink.Rules.Add(missing);
-        }
-
-        foreach (PolicyRule former in present.Except(wanted))
-        {
-            netlink.Rules.Delete(former);
-        }
-
+            Rules = [.. selectors.Select(rule => rule with { Priority = next - 1 })],
+            PrunesRule = rule => rule.Family == family && rule.Table == table,
+        });
         if (present.Select(rule => rule with { Priority = 0 }).ToHashSet().SetEquals(selectors))
         {
             return new();

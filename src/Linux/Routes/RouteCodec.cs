@@ -76,16 +76,8 @@ internal static class RouteCodec
     public static bool TryReadOfAnyTable(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route) =>
         TryRead(message, table => table != RT_TABLE_LOCAL, out route) && route.Refusal is null;
 
-    public static bool TryReadOwn(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route)
-    {
-        if (!TryRead(message, _ => true, out route))
-        {
-            return false;
-        }
-
-        route = route with { Table = route.Table ?? RT_TABLE_MAIN };
-        return route is { IsOurs: true, Refusal: null };
-    }
+    public static bool TryReadUnicast(in NetlinkMessage message, [MaybeNullWhen(false)] out Route route) =>
+        TryRead(message, _ => true, out route) && route.Refusal is null;
 
     /// <summary>The kernel gives each link such routes when it comes up: to fe80::… and to ff00::/8.</summary>
     public static bool IsOfEveryLink(in NetlinkMessage message) =>

@@ -15,8 +15,10 @@ public sealed class RouteOperations(NetlinkSocket socket)
     /// <summary>The unicast routes of all tables except the local table.</summary>
     public IReadOnlyList<Route> ListAllTables() => Dump<Route>(RouteCodec.TryReadOfAnyTable);
 
-    /// <summary>MeshNet's unicast routes, each with its table.</summary>
-    internal IReadOnlyList<Route> ListOwn() => Dump<Route>(RouteCodec.TryReadOwn);
+    /// <summary>The unicast routes of all tables that a predicate selects.</summary>
+    internal IReadOnlyList<Route> ListWhere(Predicate<Route> isWanted) =>
+        Dump((in NetlinkMessage message, [MaybeNullWhen(false)] out Route route) =>
+            RouteCodec.TryReadUnicast(message, out route) && isWanted(route));
 
     /// <summary>The main table's routes that match a destination, including reject routes, best match first.</summary>
     public ImmutableArray<Route> ListTo(IPAddress destination) =>
@@ -41,15 +43,17 @@ public sealed class RouteOperations(NetlinkSocket socket)
     public void Add(Route route) => Execute(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, route, "add");
 
     /// <summary>Adds the route unless its table has one with the same destination and metric.</summary>
-    internal void AddIfMissing(Route route)
+    internal bool AddIfMissing(Route route)
     {
         try
         {
             Add(route);
+            return true;
         }
         catch (NetlinkException refusal) when (refusal.Errno == EEXIST)
         {
             // Trying is cheaper than listing the routes, of which a host may have a million.
+            return false;
         }
     }
 

@@ -5,7 +5,7 @@ using static Tmds.Linux.LibC;
 
 namespace MeshNet.Linux.Routes;
 
-/// <summary>Lists and edits the policy routing rules. Beside other programs' rules, use <see cref="LeadingRules"/>.</summary>
+/// <summary>Lists and edits the policy routing rules.</summary>
 /// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
 internal sealed class RuleOperations(NetlinkSocket socket)
 {
@@ -101,7 +101,7 @@ internal sealed class RuleOperations(NetlinkSocket socket)
 }
 
 /// <summary>A rule that looks up a table for the packets with a firewall mark, a source or a UDP destination port.</summary>
-internal sealed record PolicyRule(AddressFamily Family, uint Priority, uint Table)
+public sealed record PolicyRule(AddressFamily Family, uint Priority, uint Table)
 {
     public uint? Mark { get; init; }
 

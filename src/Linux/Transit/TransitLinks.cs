@@ -4,6 +4,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Transit;
 
@@ -22,8 +23,6 @@ public sealed class TransitLinks(OverlayHost host)
     /// <summary>The two links, by whether they are in the tunnel.</summary>
     private static readonly bool[] s_kinds = [false, true];
 
-    private readonly TransitRoutes _routes = new(host.Netlink);
-
     private RoutingNetlink Netlink => host.Netlink;
 
     public KernelResult Ensure(TransitPlan plan, ushort vxlanPort)
@@ -37,25 +36,23 @@ public sealed class TransitLinks(OverlayHost host)
                 VxlanSettings settings = peers.Key
                     ? VxlanSettings.Create(Vni, plan.Address, OverlayPlan.TunnelPortBeside(vxlanPort))
                     : VxlanSettings.Create(Vni, plan.OtherSource ?? OwnOrAny(plan.Vtep), vxlanPort);
-                int mtu = plan.LinkMtu(peers.Key);
                 bool hasIpv6 = plan.CarriesIpv6(peers.Key);
-                int link = EnsureLink(peers.Key, settings with { Proxy = false, SourcePorts = s_sourcePorts }, plan.Address, mtu, hasIpv6, result);
+                settings = settings with { Proxy = false, SourcePorts = s_sourcePorts };
+                PlanDiffer.Apply(Netlink, result, LinkPlan(plan, peers.Key, settings));
+                int link = Netlink.Links.Get(NameOf(peers.Key)).Index;
                 (IPAddress Address, TransitPeer Peer)[] hops =
                     [.. peers.Select(peer => (peer.Address, peer)), .. peers.Where(_ => hasIpv6).Select(peer => (TransitPlan.Ipv6Of(peer.Address), peer))];
-                EnsureAddress(link, plan.Address, result);
                 EnsureEntries(link, hops, result);
-                _routes.Ensure(link, mtu, [.. peers], hasIpv6, result);
-                if (hasIpv6)
-                {
-                    EnsureAddress(link, TransitPlan.Ipv6Of(plan.Address), result);
-                }
+
+                // A peer that changes links keeps its old route until its entries on the new link exist.
+                PlanDiffer.Apply(Netlink, result, TransitRoutes.Plan(plan, peers.Key, link));
             });
         }
 
         // The tables drop replies that have no route, so they come after the routes.
-        if (EnsureTables(plan, result))
+        if (EnsureTables(TransitRules.Body(plan), plan.HasIpv6 ? TransitRules.Ipv6Body(plan) : null, result))
         {
-            result.Try(KernelObject.Entry, "routing rules", () => _routes.RemovePolicyRouting(result));
+            result.Try(KernelObject.Entry, "routing rules", () => TransitRoutes.RemovePolicyRouting(Netlink, result));
         }
 
         // Last, so that a peer that changes links has a route all the time.
@@ -72,9 +69,8 @@ public sealed class TransitLinks(OverlayHost host)
         KernelResult result = new();
         RemoveLink(isTunnel: false, result);
         RemoveLink(isTunnel: true, result);
-        result.Try(KernelObject.Entry, "routing rules", () => _routes.RemovePolicyRouting(result));
-        result.TryEdit(KernelObject.Rules, TransitRules.Ipv6Table, new NftablesTable(TransitRules.Ipv6Table, [], "", host.Namespace).Delete);
-        result.TryEdit(KernelObject.Rules, TransitRules.Table, new NftablesTable(TransitRules.Table, [], "", host.Namespace).Delete);
+        result.Try(KernelObject.Entry, "routing rules", () => TransitRoutes.RemovePolicyRouting(Netlink, result));
+        EnsureTables(null, null, result);
         return result;
     }
 
@@ -85,18 +81,12 @@ public sealed class TransitLinks(OverlayHost host)
         return netlink.Addresses.List().Any(own => own.LinkIndex == link.Index && TransitPlan.Ipv6Addresses.Contains(own.Address));
     }
 
-    private static bool IsIpv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
-
-    private static int BitsOf(IPAddress address) => IsIpv6(address) ? 128 : 32;
-
     private static string NameOf(bool isTunnel) => isTunnel ? OverlayNames.TunnelTransit : OverlayNames.PlainTransit;
 
-    private bool EnsureTables(TransitPlan plan, KernelResult result)
+    private bool EnsureTables(string? ipv4, string? ipv6, KernelResult result)
     {
-        NftablesTable ipv4 = new(TransitRules.Table, [], TransitRules.Body(plan), host.Namespace);
-        NftablesTable ipv6 = new(TransitRules.Ipv6Table, [], TransitRules.Ipv6Body(plan), host.Namespace);
-        return result.TryEdit(KernelObject.Rules, ipv4.Name, () => ipv4.Ensure())
-            && result.TryEdit(KernelObject.Rules, ipv6.Name, () => plan.HasIpv6 ? ipv6.Ensure() : ipv6.Delete());
+        NamespacePlan tables = new() { Tables = [(TransitRules.Table, ipv4), (TransitRules.Ipv6Table, ipv6)] };
+        return result.Try(KernelObject.Rules, TransitRules.Table, () => PlanDiffer.Apply(Netlink, result, tables));
     }
 
     /// <summary>Behind 1:1 NAT the host does not have its advertised address.</summary>
@@ -105,56 +95,34 @@ public sealed class TransitLinks(OverlayHost host)
     private void RemoveLink(bool isTunnel, KernelResult result) => result.TryEdit(KernelObject.Link, NameOf(isTunnel), () =>
         Netlink.Links.Find(NameOf(isTunnel)) is { Group: OverlayNames.LinkGroup } link && Netlink.Links.Delete(link.Index) ? $"removed {link.Name}" : null);
 
-    private int EnsureLink(bool isTunnel, VxlanSettings settings, IPAddress address, int mtu, bool hasIpv6, KernelResult result)
+    private NamespacePlan LinkPlan(TransitPlan plan, bool isTunnel, VxlanSettings settings)
     {
-        (string name, MacAddress mac) = (NameOf(isTunnel), TransitPlan.MacOf(address));
-        Link? link = Netlink.Links.Find(name);
-        if (link is { Group: OverlayNames.LinkGroup } && (link.Mac != mac || VxlanComparison.Incompatibility(link, settings) is not null))
+        string name = NameOf(isTunnel);
+        bool hasIpv6 = plan.CarriesIpv6(isTunnel);
+        IPAddress[] addresses = hasIpv6 ? [plan.Address, TransitPlan.Ipv6Of(plan.Address)] : [plan.Address];
+        NewLink template = new()
         {
-            Netlink.Links.Delete(link.Index);
-            link = null;
-        }
-
-        if (link is not { Group: OverlayNames.LinkGroup })
+            Name = name,
+            Mtu = plan.LinkMtu(isTunnel),
+            Mac = TransitPlan.MacOf(plan.Address),
+            Group = OverlayNames.LinkGroup,
+            Namespace = isTunnel ? host.Namespace : null,
+        };
+        PlannedLink link = new(name)
         {
             // The device's UDP socket stays in the namespace that created it.
-            NewLink template = new() { Name = name, Mtu = mtu, Mac = mac, Group = OverlayNames.LinkGroup, Namespace = isTunnel ? host.Namespace : null };
-            (isTunnel ? host.Tunnel.Open().Netlink : Netlink).Links.CreateVxlan(template, settings);
-            result.Edited($"created {name}");
-            link = Netlink.Links.Get(name);
-        }
+            Create = () => (isTunnel ? host.Tunnel.Open().Netlink : Netlink).Links.CreateVxlan(template, settings),
+            IsOutdated = present => present.Group == OverlayNames.LinkGroup
+                && (present.Mac != template.Mac || VxlanComparison.Incompatibility(present, settings) is not null),
+            Mtu = template.Mtu,
+            Addresses = [.. addresses.Select(PlannedLink.Alone)],
+        };
 
-        // Clients' addresses arrive here although their route leads elsewhere. The kernel uses the higher of this value and the host's, and 2 is the loose check.
-        Set($"ipv4/conf/{name}/rp_filter", "2", result);
-        if (hasIpv6)
-        {
-            // Without a link-local address, at which the host's own services would be offered.
-            Set($"ipv6/conf/{name}/addr_gen_mode", "1", result);
-            Set($"ipv6/conf/{name}/accept_ra", "0", result);
-        }
-
-        Set($"ipv6/conf/{name}/disable_ipv6", hasIpv6 ? "0" : "1", result);
-        if (!link.IsUp || link.Mtu != mtu)
-        {
-            LinkChange change = new() { Up = true, Mtu = mtu };
-            Netlink.Links.Set(link.Index, change);
-            result.Edited($"set {name} {change}");
-        }
-
-        return link.Index;
-    }
-
-    private void Set(string setting, string value, KernelResult result) =>
-        result.Edited(Sysctl.Ensure(host.Namespace, setting, value));
-
-    private void EnsureAddress(int link, IPAddress address, KernelResult result)
-    {
-        InterfaceAddress wanted = new(link, address, BitsOf(address));
-        if (!Netlink.Addresses.List().Contains(wanted))
-        {
-            Netlink.Addresses.Add(wanted);
-            result.Edited($"added the transit address {address}");
-        }
+        // Clients' addresses arrive here although their route leads elsewhere. The kernel uses the higher of the
+        // link's rp_filter and the host's, and 2 is the loose check.
+        ImmutableArray<(string, string)> ipv6 =
+            hasIpv6 ? InterfaceIpv6.OnWithoutLinkLocal(name) : [InterfaceIpv6.Off(name)];
+        return new() { Links = [link], Sysctls = [($"ipv4/conf/{name}/rp_filter", "2"), .. ipv6] };
     }
 
     private void EnsureEntries(int link, (IPAddress Address, TransitPeer Peer)[] hops, KernelResult result)

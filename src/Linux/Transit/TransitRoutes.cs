@@ -1,3 +1,4 @@
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.WireGuard;
 using static MeshNet.Linux.Interop.RouteConstants;
@@ -5,12 +6,8 @@ using static MeshNet.Linux.Interop.RouteConstants;
 namespace MeshNet.Linux.Transit;
 
 /// <summary>The routes to the peers on the transit links.</summary>
-/// <exception cref="NetlinkException">From every operation, when the kernel refuses.</exception>
-internal sealed class TransitRoutes(RoutingNetlink netlink)
+internal static class TransitRoutes
 {
-    /// <summary>The metric that the kernel gives an IPv6 route without one.</summary>
-    private const uint Ipv6Metric = 1024;
-
     /// <summary>
     /// A route to one of the <see cref="TransitAddresses"/>. It is in the local table, which the kernel consults before
     /// the table of any VPN.
@@ -19,14 +16,15 @@ internal sealed class TransitRoutes(RoutingNetlink netlink)
     {
         Table = RT_TABLE_LOCAL,
         LinkIndex = link,
-        Metric = address.AddressFamily == AddressFamily.InterNetworkV6 ? Ipv6Metric : null,
         IsOurs = true,
     };
 
-    public void Ensure(int link, int linkMtu, TransitPeer[] peers, bool hasIpv6, KernelResult result)
+    public static NamespacePlan Plan(TransitPlan plan, bool isTunnel, int link)
     {
+        int linkMtu = plan.LinkMtu(isTunnel);
+        bool hasIpv6 = plan.CarriesIpv6(isTunnel);
         List<Route> wanted = [];
-        foreach (TransitPeer peer in peers)
+        foreach (TransitPeer peer in plan.Peers.Where(peer => peer.IsTunnelled == isTunnel))
         {
             wanted.Add(To(peer.Address, link) with { Mtu = peer.Mtu < linkMtu ? peer.Mtu : null });
             wanted.Add(ReturnPath(TransitAddresses.V4, peer, link));
@@ -37,19 +35,15 @@ internal sealed class TransitRoutes(RoutingNetlink netlink)
             }
         }
 
-        Route[] present =
-            [.. netlink.Routes.ListOwn().Where(route => route.Table == RT_TABLE_LOCAL && route.LinkIndex == link)];
-        foreach (Route missing in wanted.Except(present))
+        return new()
         {
-            netlink.Routes.Replace(missing);
-            result.Edited($"set the route {missing}");
-        }
-
-        Delete(present.ExceptBy(wanted.Select(route => route.Destination), route => route.Destination), result);
+            Routes = [.. wanted],
+            PrunesRoute = route => route is { IsOurs: true, Table: RT_TABLE_LOCAL } && route.LinkIndex == link,
+        };
     }
 
     /// <summary>Removes what 0.3.0 has for each peer: a rule for its mark, that rule's table, and a route.</summary>
-    public void RemovePolicyRouting(KernelResult result)
+    public static void RemovePolicyRouting(RoutingNetlink netlink, KernelResult result)
     {
         foreach (TransitAddresses family in new[] { TransitAddresses.V4, TransitAddresses.V6 })
         {
@@ -60,14 +54,11 @@ internal sealed class TransitRoutes(RoutingNetlink netlink)
             }
 
             HashSet<IPAddress> peers = [.. rules.Select(rule => family.Of(Ipv4.ToAddress(rule.Table)))];
-            IEnumerable<Route> routes = netlink.Routes.ListAllTables()
-                .Where(route => !route.IsOurs && peers.Contains(route.Gateway ?? route.Destination.BaseAddress));
-            Delete(routes, result);
-            foreach (PolicyRule rule in rules)
+            PlanDiffer.Apply(netlink, result, new()
             {
-                netlink.Rules.Delete(rule);
-                result.Edited($"removed the routing rule {rule}");
-            }
+                PrunesRoute = route => !route.IsOurs && peers.Contains(route.Gateway ?? route.Destination.BaseAddress),
+                PrunesRule = rules.Contains,
+            });
         }
     }
 
@@ -85,13 +76,4 @@ internal sealed class TransitRoutes(RoutingNetlink netlink)
             OnLink = true,
             Mtu = Route.UnlimitedMtu,
         };
-
-    private void Delete(IEnumerable<Route> routes, KernelResult result)
-    {
-        foreach (Route former in routes)
-        {
-            netlink.Routes.Delete(former);
-            result.Edited($"removed the route {former}");
-        }
-    }
 }

@@ -19,8 +19,6 @@ public static class TransitRules
     /// <summary>Both links, for nftables.</summary>
     public const string Links = $"\"{OverlayNames.TransitPrefix}*\"";
 
-    private const string IsRouted = "ct mark & 0xf8000000 == 0xf0000000";
-
     public static string Body(TransitPlan plan) => Body(plan, TransitAddresses.V4);
 
     /// <summary>
@@ -33,11 +31,11 @@ public static class TransitRules
         string fromPeer = $"iifname {Links} ct direction original";
         return Body(plan, family) + $$"""
             chain before_firewall {
-                type filter hook prerouting priority 9; policy accept;
+                type filter hook prerouting priority {{HookPriority.BeforeFirewalld}}; policy accept;
                 {{fromPeer}} ip6 saddr set ct original zone {{Map(plan, peer => peer.Zone, family.ReturnPathTo)}}
             }
             chain after_firewall {
-                type filter hook prerouting priority 11; policy accept;
+                type filter hook prerouting priority {{HookPriority.AfterFirewalld}}; policy accept;
                 {{fromPeer}} ip6 saddr {{family.ReturnPaths}} ip6 saddr set ct original ip6 saddr
             }
 
@@ -64,11 +62,11 @@ public static class TransitRules
                 drop
             }
             chain prerouting {
-                type filter hook prerouting priority 400; policy accept;
+                type filter hook prerouting priority {{HookPriority.ReplyRouting}}; policy accept;
                 ct direction reply ct original {{toThisHost}} goto replies
             }
             chain output {
-                type route hook output priority 400; policy accept;
+                type route hook output priority {{HookPriority.ReplyRouting}}; policy accept;
                 ct direction reply ct original {{toThisHost}} {{toPeer}}
             }
             chain restore {
@@ -86,15 +84,15 @@ public static class TransitRules
             }
             # A container reaches another host's transit address only through an ingress port.
             chain forward {
-                type filter hook forward priority -450; policy accept;
+                type filter hook forward priority {{HookPriority.TransitRestore}}; policy accept;
                 {{ip}} daddr {{family.ReturnPaths}} goto restore
                 tcp flags & (syn | rst) == syn jump clamp
                 ct state new oifname {{Links}} ct original {{ip}} daddr {{family.Hosts}} iifname != {{Links}} drop
             }
             # The VXLAN packet inherits the mark. Only a local socket's packet needs one, to pass the port's guard.
             chain postrouting {
-                type filter hook postrouting priority -450; policy accept;
-                oifname {{Links}} meta mark set 0 meta skuid 0-4294967295 meta mark set {{ExposeMark.Value}}
+                type filter hook postrouting priority {{HookPriority.TransitRestore}}; policy accept;
+                oifname {{Links}} meta mark set 0 meta skuid 0-4294967295 meta mark set {{FirewallMark.OwnVxlan}}
                 {{ip}} daddr {{family.ReturnPaths}} goto restore
             }
             {{(plan.Peers.Any(peer => peer.IsTunnelled) ? Routed(plan, family) : "")}}
@@ -112,13 +110,13 @@ public static class TransitRules
         string fromOutside = $"iifname {Links} ct original zone 0 fib saddr . iif oif missing";
         return $$"""
             chain routed {
-                type filter hook prerouting priority 401; policy accept;
+                type filter hook prerouting priority {{HookPriority.RoutedReplies}}; policy accept;
                 ct state new {{fromOutside}} ct mark set ether saddr {{Map(plan, MacOf, peer => peer.Mark)}}
-                {{IsRouted}} meta mark set 0 ct direction reply {{toPeer}}
+                {{FirewallMark.IsTransitConnection}} meta mark set 0 ct direction reply {{toPeer}}
             }
             chain routed_errors {
-                type route hook output priority 401; policy accept;
-                {{IsRouted}} ct direction reply {{toPeer}}
+                type route hook output priority {{HookPriority.RoutedReplies}}; policy accept;
+                {{FirewallMark.IsTransitConnection}} ct direction reply {{toPeer}}
             }
             """;
     }

@@ -1,7 +1,9 @@
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.WireGuard;
@@ -14,8 +16,8 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
     public const string Table = "ip meshnet_inner";
 
     private const ushort ListenPort = 7949;
-    private const uint RouteTable = 100;
-    private const uint PingTable = 101;
+    private const uint RouteTable = RoutingTable.Relayed;
+    private const uint PingTable = RoutingTable.InnerPings;
     private const string Senders = "senders";
     private const string Relayed = "relayed";
 
@@ -56,20 +58,20 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         """;
 
     /// <summary>The MTU of VXLAN packets to a host; null unless they take the inner tunnel.</summary>
-    public static int? MtuTo(OverlayNamespace inside, IPAddress destination) =>
+    public static int? MtuTo(MountedNamespace inside, IPAddress destination) =>
         Routes(inside).FirstOrDefault(route => route.Table == RouteTable && route.Destination.Contains(destination))?.Mtu;
 
     /// <summary>Before the outer device hands a host's packets to a relay: leads them into the inner tunnel, or drops them until that exists.</summary>
-    public void Divert(OverlayNamespace inside, TunnelPlan plan, KernelResult result)
+    public void Divert(MountedNamespace inside, TunnelPlan plan, KernelResult result)
     {
         if (plan.Inner is not { } inner || !inner.Peers.Any(peer => peer.RelayedMtu is not null))
         {
             return;
         }
 
-        if (inside.Netlink.Links.Find(Name) is { IsUp: true } device)
+        if (inside.Netlink.Links.Find(Name) is { IsUp: true })
         {
-            result.Try(KernelObject.Entry, Name, () => EnsureRoutes(inside, device, inner, keepsFormer: true, result));
+            result.Try(KernelObject.Entry, Name, () => EnsureRoutes(inside, inner, keepsFormer: true, result));
         }
 
         EnsureTable(inside, plan, keepsFormer: true, result);
@@ -77,7 +79,7 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
 
     /// <summary>After the outer device has the plan.</summary>
     /// <param name="own">The outer device's key, which this one has too.</param>
-    public void Ensure(OverlayNamespace inside, TunnelPlan plan, WireGuardSecret own, TimeProvider clock, KernelResult result)
+    public void Ensure(MountedNamespace inside, TunnelPlan plan, WireGuardSecret own, TimeProvider clock, KernelResult result)
     {
         if (plan.Inner is not { } inner)
         {
@@ -91,16 +93,20 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         }
 
         EnsureTable(inside, plan, plan.KeepsUnknown, result);
-        Link device = EnsureDevice(inside, inner.Mtu, result);
-
-        // On a device without an address, even the loose reverse path filter drops all packets.
-        new TunnelRoutes(inside.Netlink, device, plan, result).EnsureAddresses(plan.Addresses!.Source);
+        PlannedLink link = WireGuardLink.Plan(wireGuard, Name, inner.Mtu, inside.Namespace);
+        PlanDiffer.Apply(inside.Netlink, result, new()
+        {
+            // The route back to the packets' sources leads to the outer device, so the reverse path check must be
+            // loose. On a device without an address, even that check drops all packets.
+            Links = [link with { Addresses = [PlannedLink.Alone(plan.Addresses!.Source)], PrunesAddress = _ => true }],
+            Sysctls = [($"ipv4/conf/{Name}/rp_filter", "2")],
+        });
         _peers.Ensure(inside.Namespace, new(own, ListenPort, [.. inner.Peers.Select(peer => Peer(peer, inner.Port))]), plan.KeepsUnknown, clock, result);
-        EnsureRoutes(inside, device, inner, plan.KeepsUnknown, result);
+        EnsureRoutes(inside, inner, plan.KeepsUnknown, result);
     }
 
     /// <summary>wireguard-go would keep the namespace alive, so the device must go first.</summary>
-    public bool Delete(OverlayNamespace inside) => inside.Netlink.Links.Delete(Name);
+    public bool Delete(MountedNamespace inside) => inside.Netlink.Links.Delete(Name);
 
     private static string NameBeside(string outer) => outer + "i";
 
@@ -118,38 +124,23 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         };
     }
 
-    private static IEnumerable<Route> Routes(OverlayNamespace inside) => inside.Netlink.Routes.ListAllTables().Where(route => route.Table is RouteTable or PingTable);
+    private static IEnumerable<Route> Routes(MountedNamespace inside) => inside.Netlink.Routes.ListAllTables().Where(route => route.Table is RouteTable or PingTable);
 
-    private static void EnsureRoutes(OverlayNamespace inside, Link device, InnerTunnelPlan plan, bool keepsFormer, KernelResult result)
+    private void EnsureRoutes(MountedNamespace inside, InnerTunnelPlan plan, bool keepsFormer, KernelResult result)
     {
-        foreach (PolicyRule missing in s_rules.Except(inside.Netlink.Rules.List(AddressFamily.InterNetwork)))
+        IEnumerable<Route> relayed =
+            from peer in plan.Peers
+            where peer.RelayedMtu is not null
+            select new Route(TunnelEnd.Whole(peer.Addresses.Destination)) { Table = RouteTable, Mtu = peer.RelayedMtu };
+        PlanDiffer.Apply(inside.Netlink, result, new()
         {
-            inside.Netlink.Rules.Add(missing);
-            result.Edited($"added the routing rule {missing}");
-        }
-
-        Route[] present = [.. Routes(inside)];
-        Route[] wanted =
-        [
-            new(TunnelAddresses.Destinations) { Table = PingTable, LinkIndex = device.Index },
-            .. from peer in plan.Peers
-               where peer.RelayedMtu is not null
-               select new Route(TunnelEnd.Whole(peer.Addresses.Destination)) { Table = RouteTable, LinkIndex = device.Index, Mtu = peer.RelayedMtu },
-        ];
-        foreach (Route missing in wanted.Except(present))
-        {
-            inside.Netlink.Routes.Replace(missing);
-            result.Edited($"set the route {missing}");
-        }
-
-        foreach (Route former in keepsFormer ? [] : present.ExceptBy(wanted.Select(route => route.Destination), route => route.Destination))
-        {
-            inside.Netlink.Routes.Delete(former);
-            result.Edited($"removed the route {former}");
-        }
+            Links = [new(Name) { Routes = [new(TunnelAddresses.Destinations) { Table = PingTable }, .. relayed] }],
+            PrunesRoute = route => !keepsFormer && route.Table is RouteTable or PingTable,
+            Rules = [.. s_rules],
+        });
     }
 
-    private void EnsureTable(OverlayNamespace inside, TunnelPlan plan, bool keepsFormer, KernelResult result)
+    private void EnsureTable(MountedNamespace inside, TunnelPlan plan, bool keepsFormer, KernelResult result)
     {
         InnerTunnelPlan inner = plan.Inner!;
         Dictionary<string, ImmutableSortedSet<string>> sets = new(StringComparer.Ordinal)
@@ -159,27 +150,5 @@ internal sealed class InnerTunnel(IWireGuard wireGuard, string outer)
         };
         NftablesTable table = new(Table, [], Body(outer, plan.Addresses!.Source, inner.Port), inside.Namespace);
         result.TryEdit(KernelObject.Rules, Table, () => table.Ensure(sets, (set, _) => keepsFormer && set == Relayed));
-    }
-
-    private Link EnsureDevice(OverlayNamespace inside, int mtu, KernelResult result)
-    {
-        if (inside.Netlink.Links.Find(Name)?.Kind != wireGuard.Kind)
-        {
-            Delete(inside);
-            wireGuard.Create(inside.Namespace, new NewLink { Name = Name, Mtu = mtu, Group = OverlayNames.LinkGroup });
-            result.Edited($"created {Name}");
-        }
-
-        Link device = inside.Netlink.Links.Get(Name);
-        if (!device.IsUp || device.Mtu != mtu)
-        {
-            // The route back to its packets' sources leads to the outer device. The kernel uses the higher of this value and the namespace's, and 2 is the loose check.
-            inside.Namespace.Run(() => File.WriteAllText($"/proc/sys/net/ipv4/conf/{Name}/rp_filter", "2"));
-            LinkChange change = new() { Up = true, Mtu = mtu };
-            inside.Netlink.Links.Set(device.Index, change);
-            result.Edited($"set {Name} {change}");
-        }
-
-        return device;
     }
 }

@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.WireGuard;
 
@@ -12,7 +14,7 @@ namespace MeshNet.Linux.WireGuard;
 /// <param name="host">The host; this object does not dispose of it.</param>
 /// <param name="wireGuard">The implementation that creates the device.</param>
 /// <param name="deviceName">At most 14 bytes. wireguard-go's devices need unique names even across namespaces.</param>
-public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string deviceName = TunnelEnd.Device) : IDisposable
+public sealed class TunnelEnd(IHostNamespace host, IWireGuard wireGuard, string deviceName = TunnelEnd.Device) : IDisposable
 {
     /// <summary>The WireGuard device, and the file on which its namespace is mounted.</summary>
     public const string Device = "mnwg0";
@@ -21,7 +23,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     private readonly Lock _lock = new();
     private readonly PeerWriter _peers = new(wireGuard, deviceName, followsRoaming: true);
     private readonly InnerTunnel _inner = new(wireGuard, deviceName);
-    private OverlayNamespace? _inside;
+    private MountedNamespace? _inside;
 
     /// <summary>Usable while the last plan has tunnel addresses.</summary>
     public TunnelPings Pings { get; } = new();
@@ -40,11 +42,11 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
     /// <summary>Creates or adopts the namespace that every encrypted overlay needs. Without the device it has no connectivity.</summary>
     /// <exception cref="IOException">This host has no WireGuard, or the namespace cannot be made.</exception>
-    internal OverlayNamespace Open()
+    internal MountedNamespace Open()
     {
         lock (_lock)
         {
-            return FindError() is { } error ? throw new IOException(error) : _inside = OverlayNamespace.Ensure(_inside, _path, new());
+            return FindError() is { } error ? throw new IOException(error) : _inside = MountedNamespace.Ensure(_inside, _path, new());
         }
     }
 
@@ -56,7 +58,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
         ArgumentNullException.ThrowIfNull(plan);
         lock (_lock)
         {
-            OverlayNamespace inside = _inside = OverlayNamespace.Ensure(_inside, _path, result);
+            MountedNamespace inside = _inside = MountedNamespace.Ensure(_inside, _path, result);
             if (!IsMade())
             {
                 // The settings may have selected the other WireGuard implementation before.
@@ -84,7 +86,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
 
                 Address(inside, plan, result);
                 Pings.Use(plan.Addresses is null ? null : (inside.Namespace, plan.Addresses));
-                result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Namespace, deviceName).Ensure(plan, result));
+                result.Try(KernelObject.Rules, TunnelRelay.Table, () => new TunnelRelay(inside.Netlink, deviceName).Ensure(plan, result));
                 result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));
                 result.Try(KernelObject.Link, "the inner tunnel", () => _inner.Ensure(inside, plan, own, Clock, result));
                 return own.ToPublic();
@@ -134,7 +136,7 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     {
         lock (_lock)
         {
-            _inside ??= OverlayNamespace.TryOpen(_path);
+            _inside ??= MountedNamespace.TryOpen(_path);
             if (_inside is null)
             {
                 return false;
@@ -163,30 +165,25 @@ public sealed class TunnelEnd(OverlayHost host, IWireGuard wireGuard, string dev
     [MemberNotNullWhen(true, nameof(_inside))]
     private bool IsMade()
     {
-        _inside ??= OverlayNamespace.TryOpen(_path);
+        _inside ??= MountedNamespace.TryOpen(_path);
         return _inside?.Netlink.Links.Find(deviceName)?.Kind == wireGuard.Kind;
     }
 
     /// <summary>Sets the host's addresses, brings the device up and routes everything to it: WireGuard selects the peer by its allowed IPs.</summary>
-    private void Address(OverlayNamespace inside, TunnelPlan plan, KernelResult result)
+    private void Address(MountedNamespace inside, TunnelPlan plan, KernelResult result)
     {
         RoutingNetlink netlink = inside.Netlink;
         Link device = netlink.Links.Get(deviceName);
-        TunnelRoutes routes = new(netlink, device, plan, result);
-        if (routes.EnsureAddresses(plan.Addresses is { } tunnel ? [plan.Own, tunnel.Source, tunnel.Destination] : [plan.Own]))
+        bool hasMoved = netlink.Addresses.List()
+            .Where(own => own.LinkIndex == device.Index && !own.Address.IsIPv6LinkLocal)
+            .Any(own => !own.Address.Equals(plan.Own) && !TunnelAddresses.Contains(own.Address));
+        bool keepsDefault = !hasMoved && netlink.Routes.ListTo(plan.Own).Any(route => route.IsDefault);
+        PlanDiffer.Apply(netlink, result, new() { Links = [TunnelRoutes.Plan(deviceName, plan, keepsDefault)] });
+        if (hasMoved)
         {
             // wireguard-go keeps sending from the host's former address until it rebinds its port.
             wireGuard.Apply(inside.Namespace, deviceName, new(null, plan.Port, [], []));
         }
-
-        if (!device.IsUp || device.Mtu != plan.Mtu)
-        {
-            LinkChange change = new() { Up = device.IsUp ? null : true, Mtu = device.Mtu == plan.Mtu ? null : plan.Mtu };
-            netlink.Links.Set(device.Index, change);
-            result.Edited($"set {deviceName} {change}");
-        }
-
-        routes.EnsureRoutes();
     }
 
     public static bool IsPortTaken(IOException refusal) => ((refusal as NetlinkException)?.Errno ?? (refusal as SystemCallException)?.Errno) == Tmds.Linux.LibC.EADDRINUSE;

@@ -32,7 +32,7 @@ public static class OverlayLinks
     /// <summary>The name prefix of the end of a WireGuard client's veth that is in the clients' namespace.</summary>
     public const string ClientPrefix = "mnu";
 
-    private const string Prefix = "mn";
+    public const string Prefix = "mn";
     private const int Digits = 9;
 
     /// <summary>Until Docker renames the container's end, both ends have this name.</summary>

@@ -9,7 +9,7 @@ public static class GatewayLinks
     /// <summary>The bridge's alternative name, its packet filter table and its iptables chain.</summary>
     public const string FullName = "meshnet_gwbridge";
 
-    private const string Prefix = "mng";
+    public const string Prefix = "mng";
     /// <summary>The host's end of a container's veth: "mng" and the first nine digits of the endpoint's id.</summary>
     public static string NameOf(EndpointId endpoint) => OverlayLinks.NameOf(endpoint, Prefix);
 

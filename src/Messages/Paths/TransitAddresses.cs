@@ -11,8 +11,8 @@ public sealed class TransitAddresses
     public static readonly TransitAddresses V4 = new(AddressFamily.InterNetwork, "ip");
     public static readonly TransitAddresses V6 = new(AddressFamily.InterNetworkV6, "ip6");
 
-    private const uint ReturnPathsStart = 248U << 24;
-    private const uint ContainersStart = 252U << 24;
+    private static readonly uint ReturnPathsStart = Ipv4.ToUnit(ReservedRange.ReturnPaths.BaseAddress);
+    private static readonly uint ContainersStart = Ipv4.ToUnit(ReservedRange.IngressLinks.BaseAddress);
 
     private TransitAddresses(AddressFamily family, string keyword)
     {
@@ -26,13 +26,13 @@ public sealed class TransitAddresses
     public string Keyword { get; }
 
     /// <summary>The hosts' addresses on the transit links.</summary>
-    public IPNetwork Hosts => Range(TunnelAddresses.Sources.BaseAddress, TunnelAddresses.Sources.PrefixLength);
+    public IPNetwork Hosts => Range(ReservedRange.Hosts);
 
     /// <summary>One address for each peer, by which replies are routed to that peer. None leaves the host.</summary>
-    public IPNetwork ReturnPaths => Range(Ipv4.ToAddress(ReturnPathsStart), 16);
+    public IPNetwork ReturnPaths => Range(ReservedRange.ReturnPaths);
 
     /// <summary>The addresses on ingress links. None leaves the host.</summary>
-    public IPNetwork Containers => Range(Ipv4.ToAddress(ContainersStart), 8);
+    public IPNetwork Containers => Range(ReservedRange.IngressLinks);
 
     /// <summary>The host's address on every ingress link. Index 1 is the loopback's, so no container gets it.</summary>
     public IPAddress Gateway => ContainerOn(1);
@@ -45,6 +45,6 @@ public sealed class TransitAddresses
     /// <summary>This family's counterpart of an IPv4 address.</summary>
     public IPAddress Of(IPAddress ipv4) => this == V4 ? ipv4 : TransitPlan.Ipv6Of(ipv4);
 
-    private IPNetwork Range(IPAddress start, int bits) =>
-        new(Of(start), this == V4 ? bits : TransitPlan.Ipv6Addresses.PrefixLength + bits);
+    private IPNetwork Range(IPNetwork ipv4) =>
+        this == V4 ? ipv4 : new(Of(ipv4.BaseAddress), TransitPlan.Ipv6Addresses.PrefixLength + ipv4.PrefixLength);
 }

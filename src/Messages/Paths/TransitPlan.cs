@@ -16,7 +16,7 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
     private const int Ipv6MtuMin = 1280;
 
     /// <summary>Unique local, "meshn" in ASCII. A host's IPv6 address on the links ends in its IPv4 address there.</summary>
-    public static readonly IPNetwork Ipv6Addresses = IPNetwork.Parse("fd6d:6573:686e::/96");
+    public static readonly IPNetwork Ipv6Addresses = ReservedRange.TransitIpv6;
 
     /// <inheritdoc cref="HostPaths.OtherSource"/>
     public IPAddress? OtherSource { get; init; }

@@ -9,10 +9,10 @@ namespace MeshNet.Messages;
 public sealed record TunnelAddresses(IPAddress Source, IPAddress Destination)
 {
     /// <summary>Reserved (RFC 1112), so no host has an underlay address in it. It exists only in the tunnel's namespace.</summary>
-    public static readonly IPNetwork Sources = IPNetwork.Parse("240.0.0.0/5");
+    public static readonly IPNetwork Sources = ReservedRange.Hosts;
 
     /// <inheritdoc cref="Sources"/>
-    public static readonly IPNetwork Destinations = IPNetwork.Parse("248.0.0.0/5");
+    public static readonly IPNetwork Destinations = ReservedRange.TunnelDestinations;
 
     /// <summary>Leaves out the last address, which is the broadcast address.</summary>
     private const uint Numbers = (1U << 27) - 1;

@@ -52,7 +52,9 @@ public static class ResetCommand
             output.WriteLine(ended);
         }
 
-        ImmutableArray<string> failures = Print(output, await ContainerTables.RemoveAsync(engine, cancellation).ConfigureAwait(false));
+        ResetReport containers =
+            await ContainerTables.RemoveAsync(engine, FeatureList.Kernel, cancellation).ConfigureAwait(false);
+        ImmutableArray<string> failures = Print(output, containers);
         failures = failures.AddRange(Print(output, await RemoveNetworksAsync(settings, engine, networks, cancellation).ConfigureAwait(false)));
         using OverlayHost overlays = OverlayHosts.Open(settings);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);

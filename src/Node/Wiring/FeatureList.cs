@@ -12,6 +12,7 @@ using MeshNet.Features.Ingress;
 using MeshNet.Features.Paths;
 using MeshNet.Features.Policy;
 using MeshNet.Features.Transit;
+using MeshNet.Linux.Plans;
 
 namespace MeshNet.Node.Wiring;
 
@@ -35,6 +36,8 @@ public static class FeatureList
         DriverFeature.Spoofing,
     ];
 
+    public static ImmutableArray<KernelDeclaration> Kernel => [.. All.SelectMany(feature => feature.Kernel())];
+
     internal static DoctorParts Doctor =>
-        new([.. All.Select(feature => feature.Doctor).OfType<DoctorCheck>()], [.. ProblemRegistry.Types]);
+        new([.. All.Select(feature => feature.Doctor).OfType<DoctorCheck>()], [.. ProblemRegistry.Types], Kernel);
 }

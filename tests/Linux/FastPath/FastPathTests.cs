@@ -280,7 +280,7 @@ public sealed class FastPathTests : IDisposable
     {
         using NetworkNamespace hidden = Hidden(side);
         using RoutingNetlink netlink = RoutingNetlink.Open(hidden);
-        hidden.Run(() => look(ILinkHook.Of(netlink, netlink.Links.Get(OverlayNames.Vxlan).Index)));
+        hidden.Run(() => look(ILinkHook.Of(netlink.Clsact, netlink.Links.Get(OverlayNames.Vxlan).Index)));
     }
 
     private int? Target(int side, OverlayLink station)

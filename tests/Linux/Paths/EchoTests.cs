@@ -31,7 +31,7 @@ public sealed class EchoTests
 
     private static NetworkNamespace Isolated()
     {
-        NetworkNamespace inside = NetworkNamespace.Create();
+        NetworkNamespace inside = NamespaceFile.CreateUnmounted();
         using RoutingNetlink netlink = RoutingNetlink.Open(inside);
         netlink.Links.Set(netlink.Links.Get("lo").Index, new() { Up = true, Mtu = 1500 });
         return inside;

@@ -15,7 +15,7 @@ public sealed class ProbePacketsTests
     public void A_listener_gets_its_own_probe_and_no_other(string address, bool isFrames)
     {
         IPEndPoint port = new(IPAddress.Parse(address), 7948);
-        using NetworkNamespace space = NetworkNamespace.Create();
+        using NetworkNamespace space = NamespaceFile.CreateUnmounted();
         using Socket owner = space.CreateSocket(port.AddressFamily, SocketType.Dgram);
         owner.Bind(port);
         owner.ReceiveTimeout = 30_000;

@@ -2,6 +2,7 @@ using MeshNet.Contracts;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Linux.Nftables;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Node.Wiring;
 
 namespace MeshNet.Node.Tests.Doctor;
 
@@ -11,9 +12,10 @@ public sealed class KernelProbeTests
     public void This_machine_takes_every_table()
     {
         using TemporaryDirectory run = new();
-        Diagnosis kernel = HostChecks.Kernel(KernelProbe.Run(run.Path));
+        Diagnosis kernel = HostChecks.Kernel(KernelProbe.Run(run.Path, FeatureList.Kernel));
+        int samples = FeatureList.Kernel.Count(declared => declared.Sample is not null);
         Assert.Empty(kernel.Findings);
-        Assert.Contains($"{TableSamples.All.Length} nftables tables", kernel.ToString(), StringComparison.Ordinal);
+        Assert.Contains($"{samples} nftables tables", kernel.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

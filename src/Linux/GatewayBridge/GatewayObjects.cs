@@ -1,0 +1,48 @@
+using MeshNet.Linux.FirewallProbes;
+using MeshNet.Linux.Plans;
+using static MeshNet.Linux.Plans.KernelDeclaration;
+
+namespace MeshNet.Linux.GatewayBridge;
+
+/// <summary>The kernel objects of containers' traffic to the outside.</summary>
+public static class GatewayObjects
+{
+    private static readonly GatewayPlan s_plan = new(
+        Block.Containing(Ipv4.ToUnit(Example.Address), 24), ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty);
+
+    public static ImmutableArray<KernelDeclaration> Declare() =>
+    [
+        new(KernelPlace.Host, DeclaredKind.Link, GatewayLinks.Bridge, "the gateway bridge"),
+        new(KernelPlace.Host, DeclaredKind.Link, $"{GatewayLinks.Prefix}*", "a container's veth on that bridge"),
+        new(KernelPlace.Host, DeclaredKind.IptablesChain, GatewayLinks.FullName, "the gateway bridge"),
+        new(KernelPlace.Host, DeclaredKind.IptablesChain, EngineGatewayRules.Name, "hairpin NAT on docker_gwbridge"),
+        Table(KernelPlace.Host, OwnGatewayRules.Table, "the gateway bridge", OwnGatewayRules.Body(s_plan)).Required(),
+        new(KernelPlace.Host, DeclaredKind.NftablesTable, OwnGatewayRules.Ipv6Table, "IPv6 on the gateway bridge"),
+        Table(
+            KernelPlace.Host,
+            OwnGatewayRules.BridgeTable,
+            "isolation on the gateway bridges",
+            HairpinRules.Isolation()).Required(),
+        Table(
+            KernelPlace.Host,
+            $"ip {EngineGatewayRules.Name}",
+            "isolation on docker_gwbridge",
+            EngineGatewayRules.Body("ip", $"{s_plan.Subnet}")).Required(),
+        new(
+            KernelPlace.Host,
+            DeclaredKind.NftablesTable,
+            $"ip6 {EngineGatewayRules.Name}",
+            "isolation on docker_gwbridge"),
+        new(
+            KernelPlace.Host,
+            DeclaredKind.NftablesTable,
+            $"bridge {EngineGatewayRules.Name}",
+            "isolation on docker_gwbridge"),
+        Table(
+            KernelPlace.Host,
+            EgressProbe.Table,
+            "the firewall check",
+            EgressProbe.Body,
+            EgressProbe.Counters).Required(),
+    ];
+}

@@ -1,0 +1,48 @@
+using MeshNet.Linux.Nftables;
+
+namespace MeshNet.Linux.Plans;
+
+public enum KernelPlace
+{
+    Host,
+    Network,
+    Tunnel,
+    Clients,
+    Container,
+}
+
+public enum DeclaredKind
+{
+    Link,
+    NftablesTable,
+    IptablesChain,
+    Routing,
+    Sysctl,
+    Ebpf,
+}
+
+/// <summary>
+/// A kind of kernel object that a feature makes. <c>meshnet doctor</c> tries the samples, <c>meshnet reset</c> removes
+/// the containers' tables, and the manual lists all.
+/// </summary>
+/// <param name="Name">It ends in * where an id follows.</param>
+/// <param name="Purpose">What needs the object, as users call it.</param>
+public sealed record KernelDeclaration(KernelPlace Place, DeclaredKind Kind, string Name, string Purpose)
+{
+    /// <summary>An address and a port for the samples.</summary>
+    public static readonly IPEndPoint Example = new(IPAddress.Parse("192.0.2.1"), 7948);
+
+    public TableSample? Sample { get; init; }
+
+    /// <summary>Declares a table that plain overlay networks work without.</summary>
+    /// <param name="body">The table's rules with example values, from the code that the daemon uses.</param>
+    public static KernelDeclaration Table(
+        KernelPlace place, string name, string purpose, string body, params ImmutableArray<string> counters) =>
+        Table(place, TableSample.Of(purpose, name, body, counters) with { IsOptional = true });
+
+    public static KernelDeclaration Table(KernelPlace place, TableSample sample) =>
+        new(place, DeclaredKind.NftablesTable, sample.Name, sample.Purpose) { Sample = sample };
+
+    /// <summary>Marks a table without which no overlay network works.</summary>
+    public KernelDeclaration Required() => this with { Sample = Sample! with { IsOptional = false } };
+}

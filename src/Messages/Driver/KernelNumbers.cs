@@ -1,0 +1,156 @@
+namespace MeshNet.Messages;
+
+/// <summary>
+/// The priorities of MeshNet's nftables chains, in the order in which a hook runs them. A chain that needs no place
+/// of its own uses nftables' name: raw (-300), mangle (-150), dstnat (-100), filter (0) or srcnat (100), where Docker's
+/// rules are too.
+/// </summary>
+public static class HookPriority
+{
+    /// <summary>A reply gets its true destination back before any other chain sees it.</summary>
+    public const string TransitRestore = "-450";
+
+    /// <summary>A firewall probe is counted before any firewall.</summary>
+    public const string ProbeFirst = "-400";
+
+    /// <summary>A UDP reply gets the source that conntrack expects.</summary>
+    public const string IngressUdpSource = "-350";
+
+    /// <summary>Marks are set before Docker's raw table and the VXLAN port's guard read them.</summary>
+    public const string MarkBeforeRaw = "-301";
+
+    /// <summary>A container's DNS packets are sorted before conntrack, which is at -200.</summary>
+    public const string DnsHeartbeat = "-300";
+
+    /// <summary>An ingress link is filtered as soon as conntrack knows the direction.</summary>
+    public const string IngressLink = "-199";
+
+    /// <summary>DNS queries are translated before Docker's own resolver rules.</summary>
+    public const string DnsRedirect = "-110";
+
+    /// <summary>Virtual IPs are translated before any published port.</summary>
+    public const string VirtualIp = "-110";
+
+    /// <summary>The own gateway's published ports take precedence over ingress and Docker.</summary>
+    public const string PublishedPort = "-105";
+
+    /// <summary>The host's own connections are filtered before ingress translates them.</summary>
+    public const string IngressOwnCalls = "-105";
+
+    /// <summary>Ingress ports take precedence over Docker's DNAT.</summary>
+    public const string IngressPort = "-104";
+
+    /// <summary>A large range's proxy gets only what ingress and Docker did not translate.</summary>
+    public const string IngressRangeProxy = "-99";
+
+    /// <summary>Hairpin packets are marked after every DNAT.</summary>
+    public const string HairpinMark = "-90";
+
+    /// <summary>Marks are set, and links checked, just before Docker's FORWARD chain.</summary>
+    public const string BeforeFilter = "-1";
+
+    /// <summary>firewalld checks the IPv6 reverse path at 10.</summary>
+    public const string BeforeFirewalld = "9";
+
+    /// <summary>A client's IPv6 source is restored after that check.</summary>
+    public const string AfterFirewalld = "11";
+
+    /// <summary>A DNS query to a fallback server gets its source before Docker's SNAT.</summary>
+    public const string DnsSource = "90";
+
+    /// <summary>An SNAT to the packet's own source prevents Docker's masquerade.</summary>
+    public const string KeepSource = "99";
+
+    /// <summary>The VXLAN port's guard sees the result of every masquerade.</summary>
+    public const string AfterSourceNat = "300";
+
+    /// <summary>A firewall probe is counted again after every firewall.</summary>
+    public const string ProbeLast = "400";
+
+    /// <summary>Ingress replies are routed after the marks of any VPN.</summary>
+    public const string ReplyRouting = "400";
+
+    /// <summary>A routed network's replies follow those of ingress.</summary>
+    public const string RoutedReplies = "401";
+
+    /// <summary>A container remembers only the UDP clients that its firewall admits.</summary>
+    public const string IngressUdpClients = "450";
+}
+
+/// <summary>MeshNet's packet and conntrack marks. In the host's namespace, a packet mark is a single bit.</summary>
+public static class FirewallMark
+{
+    /// <summary>
+    /// A VXLAN packet carries this host's own traffic. It still belongs to the socket that sent the inner packet, so
+    /// the VXLAN port's guard would otherwise take it for forged.
+    /// </summary>
+    public const string OwnVxlan = "0x1000000";
+
+    /// <summary>
+    /// Tells a gateway bridge's table of a DNAT. Asking conntrack there would turn it on for every bridge of the host.
+    /// A container's own marks end at its veth.
+    /// </summary>
+    public const string Hairpin = "0x2000000";
+
+    /// <summary>Docker's firewall is to accept the packet. Users have this value in their daemon.json.</summary>
+    public const string Accepted = "0x4000000";
+
+    /// <summary>A connection to a routed network has its entry host's transit address as its conntrack mark.</summary>
+    public const string IsTransitConnection = "ct mark & 0xf8000000 == 0xf0000000";
+
+    /// <summary>In a container: a DNS query that MeshNet forwards, which must not be redirected back to it.</summary>
+    public const int ForwardedQuery = 53;
+
+    /// <summary>The flow cache has encapsulated the packet. A normal send through a veth clears the mark.</summary>
+    public const int Encapsulated = 1;
+}
+
+/// <summary>MeshNet's routing tables. In the clients' namespace, each client's number is a table and a mark.</summary>
+public static class RoutingTable
+{
+    /// <summary>On the host: the VXLAN routes of narrow paths. The number is "mesh" in ASCII.</summary>
+    public const uint NarrowPaths = 0x6d65_7368;
+
+    /// <summary>In a container: the replies to ingress clients. The packet mark of the same value selects it.</summary>
+    public const uint IngressReplies = NarrowPaths + 1;
+
+    /// <summary>In the tunnel's namespace: VXLAN to relayed hosts.</summary>
+    public const uint Relayed = 100;
+
+    /// <summary>In the tunnel's namespace: the pings that test the inner tunnel.</summary>
+    public const uint InnerPings = 101;
+}
+
+/// <summary>The addresses that MeshNet takes for itself. No host has an underlay address in 240.0.0.0/4.</summary>
+public static class ReservedRange
+{
+    /// <summary>The hosts' source addresses in the tunnel, and their addresses on the transit links.</summary>
+    public static readonly IPNetwork Hosts = IPNetwork.Parse("240.0.0.0/5");
+
+    /// <summary>In the tunnel's namespace: the hosts' destination addresses.</summary>
+    public static readonly IPNetwork TunnelDestinations = IPNetwork.Parse("248.0.0.0/5");
+
+    /// <summary>On the host: one address for each peer, by which replies are routed to it.</summary>
+    public static readonly IPNetwork ReturnPaths = IPNetwork.Parse("248.0.0.0/16");
+
+    /// <summary>On the host and in containers: the addresses on ingress links.</summary>
+    public static readonly IPNetwork IngressLinks = IPNetwork.Parse("252.0.0.0/8");
+
+    /// <summary>The prefix of the IPv6 counterparts of the transit and ingress addresses.</summary>
+    public static readonly IPNetwork TransitIpv6 = IPNetwork.Parse("fd6d:6573:686e::/96");
+
+    /// <summary>In the clients' namespace: the DNS servers.</summary>
+    public static readonly IPNetwork ClientResolvers = IPNetwork.Parse("169.254.53.0/24");
+
+    /// <summary>The IPv6 next hops of IPv4 hosts. They exist only in neighbour tables.</summary>
+    public static readonly IPNetwork NextHops = IPNetwork.Parse("fe80::6d65:7368:0:0/96");
+
+    /// <summary>An overlay's MLD querier. Its packets never leave the host, so all hosts use one address.</summary>
+    public static readonly IPAddress MldQuerier = IPAddress.Parse("fe80::6d65:7368");
+
+    /// <summary>In a container: MeshNet's DNS server.</summary>
+    public static readonly IPAddress ContainerDns = IPAddress.Parse("127.0.0.12");
+
+    /// <summary>In a container: the address that shows whether the virtual IPs' rules are in place.</summary>
+    public static readonly IPAddress VirtualIpProbe = IPAddress.Parse("127.0.0.13");
+}
