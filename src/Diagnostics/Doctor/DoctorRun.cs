@@ -9,6 +9,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
 using MeshNet.Messages;
 

@@ -3,6 +3,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.Processes;
 using MeshNet.Linux.Routes;
+using MeshNet.Linux.RtNetlink;
 
 namespace MeshNet.Diagnostics.Doctor;
 

@@ -3,6 +3,7 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
+using MeshNet.Linux.RtNetlink;
 
 namespace MeshNet.Diagnostics.Doctor;
 

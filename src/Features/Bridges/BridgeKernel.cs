@@ -5,6 +5,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Messages;
 
 namespace MeshNet.Features.Bridges;

@@ -3,6 +3,7 @@ using MeshNet.Dns;
 using MeshNet.Linux.Dns;
 using MeshNet.Linux.Expose;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Messages;

@@ -1,9 +1,11 @@
 using MeshNet.Actors.HostSubnets;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Messages;
 
 namespace MeshNet.Features.HostSubnets;

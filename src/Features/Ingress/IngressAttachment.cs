@@ -4,6 +4,7 @@ using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;

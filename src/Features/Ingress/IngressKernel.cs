@@ -3,9 +3,11 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 

@@ -7,6 +7,7 @@ using MeshNet.Docker.Plugin;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Logging;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Features.Reset;

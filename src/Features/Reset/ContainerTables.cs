@@ -6,6 +6,7 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
+using MeshNet.Linux.RtNetlink;
 
 namespace MeshNet.Features.Reset;
 

@@ -4,6 +4,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Reset;
 using MeshNet.Messages;
 
 namespace MeshNet.Features.Reset;

@@ -4,6 +4,7 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 

@@ -1,7 +1,8 @@
 using MeshNet.Linux.Bpf;
-using MeshNet.Linux.Direct;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;

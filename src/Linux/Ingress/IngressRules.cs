@@ -1,4 +1,5 @@
 using MeshNet.Linux.Bridges;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Ingress;

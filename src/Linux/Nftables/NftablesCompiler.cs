@@ -25,7 +25,7 @@ internal static class NftablesCompiler
     /// <exception cref="NftablesException">The commands are wrong, or the library is missing.</exception>
     public static byte[] Compile(string commands)
     {
-        NetworkNamespace empty = LazyInitializer.EnsureInitialized(ref s_empty, NetworkNamespace.Create);
+        NetworkNamespace empty = LazyInitializer.EnsureInitialized(ref s_empty, NamespaceFile.CreateUnmounted);
         try
         {
             return DedicatedThread.Run(() =>

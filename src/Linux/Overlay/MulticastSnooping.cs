@@ -1,6 +1,7 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.OverlayRules;

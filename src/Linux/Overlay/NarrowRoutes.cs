@@ -1,3 +1,4 @@
+using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using static Tmds.Linux.LibC;
 

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 

@@ -1,5 +1,7 @@
 using MeshNet.Linux.Addresses;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Plans;
 

@@ -1,6 +1,7 @@
 using MeshNet.Linux.Clients;
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.WireGuard;
 

@@ -1,8 +1,9 @@
-using MeshNet.Linux.Direct;
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.OverlayRules;

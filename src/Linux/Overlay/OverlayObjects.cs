@@ -1,4 +1,4 @@
-using MeshNet.Linux.Direct;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Plans;

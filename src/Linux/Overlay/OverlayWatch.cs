@@ -1,5 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Overlay;

@@ -1,3 +1,5 @@
+using MeshNet.Linux.Devices;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Linux.Overlay;

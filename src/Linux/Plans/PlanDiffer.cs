@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;

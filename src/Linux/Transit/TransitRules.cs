@@ -1,4 +1,5 @@
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.OverlayRules;
 

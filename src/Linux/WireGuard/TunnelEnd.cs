@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.Plans;
@@ -147,7 +148,7 @@ public sealed class TunnelEnd(IHostNamespace host, IWireGuard wireGuard, string 
             _inside.Netlink.Links.Delete(deviceName);
             _inside.Dispose();
             _inside = null;
-            Namespaces.NamespaceFile.Delete(_path);
+            NamespaceFile.Delete(_path);
             return true;
         }
     }

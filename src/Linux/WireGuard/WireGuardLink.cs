@@ -1,4 +1,5 @@
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;

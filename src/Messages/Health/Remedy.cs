@@ -30,7 +30,7 @@ public sealed record Remedy(string Command, bool Inspects)
 }
 
 /// <summary>A text with placeholders. Split at the braces, it has them at the odd positions.</summary>
-internal static class Template
+public static class Template
 {
     public static IEnumerable<string> Placeholders(string template) => template.Split('{', '}').Where((_, index) => index % 2 == 1);
 

@@ -1,5 +1,4 @@
 using MeshNet.Linux.Bpf;
-using MeshNet.Linux.Direct;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using MeshNet.Linux.Direct;
+using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Tests.Bpf;
 using MeshNet.Linux.Tests.Overlay;
 

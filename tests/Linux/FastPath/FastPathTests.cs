@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Host;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;

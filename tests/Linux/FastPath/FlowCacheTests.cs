@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.FastPath;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Devices;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Overlay;
 

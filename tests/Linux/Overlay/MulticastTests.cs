@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;

@@ -1,4 +1,5 @@
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Reset;
 
 namespace MeshNet.Linux.Tests.Overlay;
 

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Reset;
 
 namespace MeshNet.Linux.Tests.Overlay;
 

@@ -2,6 +2,7 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Reset;
 using MeshNet.Linux.WireGuard;
 
 namespace MeshNet.Linux.Tests.Overlay;

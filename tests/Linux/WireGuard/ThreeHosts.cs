@@ -1,5 +1,6 @@
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.Reset;
 using MeshNet.Linux.Tests.Overlay;
 using MeshNet.Linux.WireGuard;
 

@@ -1,4 +1,5 @@
 using MeshNet.Features.Driver;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 

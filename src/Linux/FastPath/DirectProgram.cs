@@ -1,11 +1,11 @@
 using MeshNet.Linux.Bpf;
-using MeshNet.Linux.FastPath;
+using MeshNet.Linux.OverlayRules;
 using static MeshNet.Linux.Bpf.BpfRegister;
 using static MeshNet.Linux.Bpf.BpfSize;
 using static MeshNet.Linux.Bpf.BpfTest;
 using static MeshNet.Linux.FastPath.FrameCode;
 
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.FastPath;
 
 /// <summary>
 /// A faster eBPF version of <see cref="DirectRules"/> for most packets between an overlay and its host's segment: arriving packets skip the backlog queue.

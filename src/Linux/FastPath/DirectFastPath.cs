@@ -1,11 +1,11 @@
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Devices;
-using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
+using MeshNet.Linux.OverlayRules;
 
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.FastPath;
 
 /// <summary>
 /// The host-namespace part of an overlay's eBPF fast path: a <see cref="DirectProgram"/> attached to the overlay's veth and to the interface on the L2 segment.

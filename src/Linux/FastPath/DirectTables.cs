@@ -1,7 +1,6 @@
 using MeshNet.Linux.Bpf;
-using MeshNet.Linux.FastPath;
 
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.FastPath;
 
 /// <summary>A loaded <see cref="DirectProgram"/> and its maps. The program is named after its network, so that each overlay finds its own.</summary>
 internal sealed class DirectTables : IDisposable

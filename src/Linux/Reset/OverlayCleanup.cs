@@ -1,8 +1,10 @@
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
+using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Transit;
 
-namespace MeshNet.Linux.Overlay;
+namespace MeshNet.Linux.Reset;
 
 /// <summary>Removes every overlay from a host without any record of what was made: by names and marks alone.</summary>
 public static class OverlayCleanup

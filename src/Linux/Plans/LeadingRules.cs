@@ -1,7 +1,7 @@
-using MeshNet.Linux.Plans;
+using MeshNet.Linux.Routes;
 using static MeshNet.Linux.Interop.RouteConstants;
 
-namespace MeshNet.Linux.Routes;
+namespace MeshNet.Linux.Plans;
 
 /// <summary>
 /// Keeps the routing rules for one table of ours directly before those of other programs (I14). No fixed priority does

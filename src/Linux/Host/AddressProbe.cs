@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using MeshNet.Linux.Namespaces;
 
-namespace MeshNet.Linux.Neighbours;
+namespace MeshNet.Linux.Host;
 
 /// <summary>
 /// Finds the holder of an IPv4 address with an ARP probe, which has no sender address (RFC 5227, 2.1.1). Unlike the kernel's neighbour table, the result is

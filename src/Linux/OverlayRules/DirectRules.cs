@@ -1,8 +1,9 @@
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.OverlayRules;
 
 /// <summary>
 /// The nftables rules that forward unencapsulated packets between an overlay's bridge and the segment, swapping container MACs for host MACs on the wire and

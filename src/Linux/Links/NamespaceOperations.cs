@@ -1,7 +1,8 @@
+using MeshNet.Linux.Namespaces;
 using static MeshNet.Linux.Interop.NamespaceConstants;
 using static MeshNet.Linux.Interop.NetlinkConstants;
 
-namespace MeshNet.Linux.Namespaces;
+namespace MeshNet.Linux.Links;
 
 /// <summary>Queries the ids (nsids) that one namespace has for others (ip-netns(8), <c>list-id</c>).</summary>
 public sealed class NamespaceOperations(NetlinkSocket socket)

@@ -1,7 +1,8 @@
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Namespaces;
 using static Tmds.Linux.LibC;
 
-namespace MeshNet.Linux.Namespaces;
+namespace MeshNet.Linux.RtNetlink;
 
 /// <summary>
 /// Namespaces that outlive their processes: each is mounted on a file, as <c>ip netns</c> does, so that an operator can

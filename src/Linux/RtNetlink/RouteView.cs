@@ -1,7 +1,8 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.Routes;
 
-namespace MeshNet.Linux.Routes;
+namespace MeshNet.Linux.RtNetlink;
 
 /// <summary>A network namespace's route to an address, with any manual overrides.</summary>
 /// <param name="Path">Null if there is no route.</param>

@@ -1,6 +1,4 @@
-using MeshNet.Linux.FastPath;
-
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.FastPath;
 
 /// <summary>What the maps of a <see cref="DirectProgram"/> should hold.</summary>
 internal static class DirectEntries

@@ -1,9 +1,12 @@
+using MeshNet.Linux.Devices;
+using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
+using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Plans;
 
-namespace MeshNet.Linux.Direct;
+namespace MeshNet.Linux.Overlay;
 
 /// <summary>
 /// An overlay's direct path to its host's L2 segment: a veth between its bridge and the host's namespace, and the rules there. The bridge's FDB selects this

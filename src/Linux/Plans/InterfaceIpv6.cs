@@ -1,6 +1,6 @@
 using MeshNet.Linux.Host;
 
-namespace MeshNet.Linux.Overlay;
+namespace MeshNet.Linux.Plans;
 
 /// <summary>The sysctls for IPv6 on one interface.</summary>
 public static class InterfaceIpv6

@@ -1,7 +1,7 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Routes;
 
-namespace MeshNet.Linux.Overlay;
+namespace MeshNet.Linux.Names;
 
 /// <summary>What the kernel objects of an overlay are called, so that they are found again without any record of them.</summary>
 public static class OverlayNames

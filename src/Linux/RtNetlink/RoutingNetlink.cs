@@ -5,7 +5,7 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Routes;
 
-namespace MeshNet.Linux.Netlink;
+namespace MeshNet.Linux.RtNetlink;
 
 /// <summary>All typed operations over one socket: one network namespace as the kernel shows it to us.</summary>
 public sealed class RoutingNetlink : IDisposable

@@ -1,7 +1,7 @@
-using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
 
-namespace MeshNet.Linux.Overlay;
+namespace MeshNet.Linux.Devices;
 
 /// <summary>A veth from an overlay's namespace to the host's.</summary>
 /// <param name="portName">The name of the end in the overlay's namespace.</param>

@@ -1,7 +1,7 @@
 using MeshNet.Linux.Neighbours;
 using static Tmds.Linux.LibC;
 
-namespace MeshNet.Linux.Overlay;
+namespace MeshNet.Linux.Devices;
 
 /// <summary>Pure functions that compare actual with desired state and return the fewest edits.</summary>
 public static class OverlayDiff

@@ -1,7 +1,8 @@
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using Tmds.Linux;
 
-namespace MeshNet.Linux.Namespaces;
+namespace MeshNet.Linux.Host;
 
 /// <summary>This process's user namespace, user_namespaces(7).</summary>
 public static class UserNamespace
