@@ -3,7 +3,9 @@ using System.Text.Json;
 namespace MeshNet.Lab.Tests.Chaos;
 
 /// <summary>Runs an operator's commands on random hosts during the faults, and checks their effects later.</summary>
-public sealed class ChaosOperator(IReadOnlyList<LabHost> hosts, HostTroubles troubles, ChaosJournal journal, int seed)
+/// <param name="network">The network for clients and exposures. All hosts have it, and no prune removes it.</param>
+public sealed class ChaosOperator(
+    IReadOnlyList<LabHost> hosts, string network, HostTroubles troubles, ChaosJournal journal, int seed)
 {
     private const string Prefix = "desk";
 
@@ -39,7 +41,7 @@ public sealed class ChaosOperator(IReadOnlyList<LabHost> hosts, HostTroubles tro
             await IsNotListed(host, "token", _revokedTokens, timeout);
         }
 
-        await Eventually.Becomes("the operator's networks are gone", RemoveNetworks, left => left == 0, timeout);
+        await Eventually.Becomes("all that the operator made is gone", RemoveRest, left => left == 0, timeout);
     }
 
     private static async Task<string[]> List(LabHost host, string kind) =>
@@ -56,16 +58,14 @@ public sealed class ChaosOperator(IReadOnlyList<LabHost> hosts, HostTroubles tro
             timeout);
     }
 
-    /// <summary>The network stays until the end, because its removal would end the client too.</summary>
     private Func<Task>[] Steps(LabHost host, int round) =>
     [
-        () => Try(hosts[0], "network create", Prefix, "--subnet", "10.84.0.0/24"),
         () => Try(host, "network create", $"{Prefix}{round}"),
-        () => Try(host, "network expose", Prefix),
-        () => Try(host, "client add", $"phone{round}", "--network", Prefix, "--endpoint", host.Address),
+        () => Try(host, "network expose", network),
+        () => Try(host, "client add", $"phone{round}", "--network", network, "--endpoint", host.Address),
         () => InviteAndRevoke(AnyHost()),
         () => RemoveClient(AnyHost(), $"phone{round}"),
-        () => Try(host, "network unexpose", Prefix),
+        () => Try(host, "network unexpose", network),
         () => Try(AnyHost(), "network rm", $"{Prefix}{round}"),
         RotateKey,
     ];
@@ -103,26 +103,23 @@ public sealed class ChaosOperator(IReadOnlyList<LabHost> hosts, HostTroubles tro
         }
     }
 
-    /// <returns>How many networks there were.</returns>
-    private async Task<int> RemoveNetworks()
+    /// <returns>How many clients and networks there were.</returns>
+    private async Task<int> RemoveRest()
     {
-        string[] words = await List(hosts[0], "network");
-        string[] networks = [.. words.Where(word => word.StartsWith(Prefix, StringComparison.Ordinal))];
-        await Task.WhenAll(hosts.Select(host => host.MeshNet("network", "unexpose", Prefix)));
-        foreach (string client in await List(hosts[0], "client"))
+        await Task.WhenAll(hosts.Select(host => host.MeshNet("network", "unexpose", network)));
+        return await RemoveAll("client", "phone") + await RemoveAll("network", Prefix);
+    }
+
+    private async Task<int> RemoveAll(string kind, string prefix)
+    {
+        string[] words = await List(hosts[0], kind);
+        string[] names = [.. words.Where(word => word.StartsWith(prefix, StringComparison.Ordinal))];
+        foreach (string name in names)
         {
-            if (client.StartsWith("phone", StringComparison.Ordinal))
-            {
-                await Try(hosts[0], "client rm", client);
-            }
+            await Try(hosts[0], $"{kind} rm", name);
         }
 
-        foreach (string network in networks)
-        {
-            await Try(hosts[0], "network rm", network);
-        }
-
-        return networks.Length;
+        return names.Length;
     }
 
     private async Task<CommandResult> Try(LabHost host, string command, params string[] arguments)

@@ -19,7 +19,7 @@ public sealed class ChaosRun
         _hosts = lab.Hosts.Count;
         _seed = seed;
         _faults = new(lab, troubles, journal);
-        Operator = new(lab.Hosts, troubles, journal, seed);
+        Operator = new(lab.Hosts, networks[0].Name, troubles, journal, seed);
         _refusals = new(troubles);
         _watch = new(lab, [.. networks, kept], journal);
         _workers = [.. lab.Hosts.Select(host => new ContainerWorker(host, networks, troubles, _refusals, journal, seed + host.Number))];

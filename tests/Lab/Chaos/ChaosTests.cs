@@ -49,8 +49,8 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
             Nothing("an address was held twice", run.Clashes);
             Assert.True(run.Started > 0, "not one container was started: nothing was tried");
             Assert.True(run.Operator.Done.Values.Sum() > 0, "every command of the operator was refused");
-            await run.Operator.CheckAndCleanUp(Convergence);
             await EveryKeeperRuns(keepers);
+            await run.Operator.CheckAndCleanUp(Convergence);
             await ComesToRest(run);
             await AnchorsStart(networks);
             Nothing("a refusal makes no sense", run.Senseless);
