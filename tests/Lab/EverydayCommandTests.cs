@@ -55,6 +55,20 @@ public sealed class EverydayCommandTests(DockerLab lab) : LabTest(lab)
         Assert.Contains("status: NOERROR", unknown, StringComparison.Ordinal);
     }
 
+    [LongFact]
+    public async Task A_virtual_IP_that_a_full_network_cannot_give_is_reported()
+    {
+        await CreateNetworkEverywhere("demo", "--subnet", "10.99.0.0/30");
+        await Node1.RunIdle("client", "--network", "demo");
+        _ = (await Node1.Docker("create", "--network", "demo", "-l", "meshnet.vip=web", "lab", "true")).Output;
+
+        await Eventually.Becomes(
+            "status names the service",
+            () => Node1.MeshNet("status"),
+            status => status.Stdout.Contains("service web has no virtual IP in network demo", StringComparison.Ordinal),
+            s_timeout);
+    }
+
     [ComposeFact]
     public async Task A_job_gets_no_traffic_and_the_virtual_IP_stays_through_Composes_commands()
     {

@@ -87,10 +87,6 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             RecordKind.NetworkUse,
             new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }.Encode(),
             bytes => NetworkUse.Decode(bytes).Encode()),
-        new(
-            RecordKind.VirtualIp,
-            new VirtualIpRecord("web", 0x0A000009, 7, 3, IsRetired: true).Encode(),
-            bytes => VirtualIpRecord.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Admission,
@@ -107,5 +103,9 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             }.Encode(),
             bytes => AdmissionRecord.Decode(bytes).Encode()),
         new(RecordKind.Encryption, new EncryptionRecord(EncryptionStage.Required).Encode(), bytes => EncryptionRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.VirtualIp,
+            new VirtualIpRecord("web", 0x0A000009, 7, 3, IsRetired: true).Encode(),
+            bytes => VirtualIpRecord.Decode(bytes).Encode()),
     ];
 }
