@@ -5,7 +5,7 @@ namespace MeshNet.Architecture.Tests;
 /// <summary>One name, one thing: whoever searches for a name finds what is meant by it and nothing else.</summary>
 public sealed class Names
 {
-    private const string TypeDeclaration =
+    internal const string TypeDeclaration =
         @"^(public|internal) ((?:sealed|abstract|static|readonly|ref|unsafe|partial) )*(?:record struct|record class|record|class|struct|enum|interface|delegate [^(]+?) (?<name>\w+)(?=[\s<(:;{]|$)";
 
     [Fact]
