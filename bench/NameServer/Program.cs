@@ -1,7 +1,7 @@
 // For bench/names: the daemon's name server in one sandbox, for more containers than a machine can run. It ends with the sandbox.
 using MeshNet.Actors.Dns;
+using MeshNet.Dns;
 using MeshNet.Messages;
-using MeshNet.Node.Dns;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 

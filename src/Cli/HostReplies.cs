@@ -96,7 +96,7 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
     private bool ErrorNamesHost { get; init; }
 
     /// <param name="node">The host's membership row.</param>
-    public static HostReply<T> Read(HostLine line, NodeRow? node, JsonTypeInfo<T> type)
+    internal static HostReply<T> Read(HostLine line, NodeRow? node, JsonTypeInfo<T> type)
     {
         bool isOther = node is { Status: not "dead", Version.Length: > 0 } && node.Version != ProductVersion.Text;
         string other = $"{line.Host} runs meshnet {node?.Version}, which does not support this request from meshnet {ProductVersion.Text}: "

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Cli;

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Contracts;
 
 /// <param name="TtlSeconds">How long it is valid.</param>

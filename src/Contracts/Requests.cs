@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MeshNet.Messages;
 
 namespace MeshNet.Contracts;
 

@@ -1,6 +1,4 @@
-using MeshNet.Linux.Dns;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using Tmds.Linux;
 

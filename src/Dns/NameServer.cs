@@ -3,7 +3,6 @@ using MeshNet.Hosting.Service;
 using MeshNet.Linux.Dns;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MeshNet.Actors.Dns;
-using MeshNet.Messages;
 
 namespace MeshNet.Dns;
 

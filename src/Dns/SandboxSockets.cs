@@ -1,7 +1,6 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
-using MeshNet.Messages;
 using Tmds.Linux;
 
 namespace MeshNet.Dns;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Akka.Actor;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli;

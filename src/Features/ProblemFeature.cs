@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Features;
 
 /// <param name="Title">Its heading in the reference.</param>

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Actors.Plugin;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Bridges;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Transit;

@@ -3,7 +3,6 @@ using System.Net.ServerSentEvents;
 using System.Text.Json;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
-using MeshNet.Messages;
 
 namespace MeshNet.Cli.Diagnostics;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using MeshNet.Cli.Keys;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
-using MeshNet.Messages;
 
 namespace MeshNet.Cli.Hosts;
 

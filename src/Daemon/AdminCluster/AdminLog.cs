@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using MeshNet.Daemon.Http;
 
 namespace MeshNet.Daemon.AdminCluster;
 

@@ -6,7 +6,6 @@ using MeshNet.Actors;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Daemon.Journal;
 using MeshNet.Hosting.ActorRuntime;
-using MeshNet.Messages;
 using MeshNet.Protocol;
 
 namespace MeshNet.Daemon.AdminCluster;

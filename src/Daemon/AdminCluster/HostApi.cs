@@ -4,7 +4,6 @@ using MeshNet.Actors.AdminCluster;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Daemon.Http;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.AdminCluster;
 

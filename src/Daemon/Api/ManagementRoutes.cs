@@ -1,12 +1,10 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Docker.Engine;
-using MeshNet.Messages;
 using MeshNet.Protocol.Networks;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,11 +1,9 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Events;
 using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 

@@ -3,7 +3,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Contracts;
 using MeshNet.Daemon.AkkaManagement;
 using MeshNet.Daemon.Http;
-using MeshNet.Messages;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Failure = MeshNet.Contracts.Failure;

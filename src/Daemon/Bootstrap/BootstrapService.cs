@@ -8,7 +8,6 @@ using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Transport;
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Daemon.Bootstrap;

@@ -9,7 +9,6 @@ using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Mesh;

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Hosting.Service;
-using MeshNet.Messages;
 using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Keys;
 

@@ -2,7 +2,6 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Bootstrap;
 

@@ -4,7 +4,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Addresses;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Bootstrap;
 

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Daemon.Bootstrap;
 
 /// <summary>Explains a join that got no answer, by what a TCP connection to the same port does.</summary>

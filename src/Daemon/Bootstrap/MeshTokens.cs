@@ -3,7 +3,6 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Bootstrap;
 

@@ -3,7 +3,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Service;
-using MeshNet.Messages;
 using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Daemon.Bootstrap;

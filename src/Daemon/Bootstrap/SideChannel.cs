@@ -1,7 +1,6 @@
 using MeshNet.Actors.Transport;
 using MeshNet.Actors.Transport.Sealing;
 using MeshNet.Hosting.Service;
-using MeshNet.Messages;
 using MeshNet.Protocol.Random;
 
 namespace MeshNet.Daemon.Bootstrap;

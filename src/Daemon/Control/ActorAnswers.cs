@@ -5,7 +5,6 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transport;
 using MeshNet.Hosting.ActorRuntime;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Daemon.Control;

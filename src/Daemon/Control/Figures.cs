@@ -1,7 +1,6 @@
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Probes;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Control;
 

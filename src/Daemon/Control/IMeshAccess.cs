@@ -1,7 +1,6 @@
 using Akka.Actor;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Control;
 

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Daemon.Control;
 
 /// <summary>One cause gives one finding: while <paramref name="Cause"/> is reported, its <paramref name="Effects"/> are not shown.</summary>

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Probes;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Paths;
 

@@ -5,7 +5,6 @@ using MeshNet.Actors.AdminCluster;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Events;
 

@@ -3,7 +3,6 @@ using Akka.Event;
 using MeshNet.Actors.Events;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Events;
 

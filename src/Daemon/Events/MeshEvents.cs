@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Events;
 

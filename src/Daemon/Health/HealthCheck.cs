@@ -1,11 +1,9 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Daemon.Control;
-using MeshNet.Daemon.Http;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;

@@ -5,10 +5,8 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Daemon.Http;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Health;
 

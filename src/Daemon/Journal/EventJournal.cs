@@ -1,7 +1,6 @@
 using Akka.Event;
 using MeshNet.Actors.Events;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Journal;
 

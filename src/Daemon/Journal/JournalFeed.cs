@@ -1,7 +1,6 @@
 using System.Text.Json;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Journal;
 

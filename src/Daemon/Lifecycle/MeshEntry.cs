@@ -12,7 +12,6 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 using MeshNet.Protocol.Random;
 
 namespace MeshNet.Daemon.Lifecycle;

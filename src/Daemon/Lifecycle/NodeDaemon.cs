@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Health;
-using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Paths;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Bootstrap;
@@ -15,7 +13,6 @@ using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Logging;
-using MeshNet.Messages;
 using MeshNet.Protocol.Events;
 using MeshNet.Protocol.Paths;
 

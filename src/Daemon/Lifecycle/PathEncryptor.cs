@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Diagnostics.Probes;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Daemon.Lifecycle;

@@ -3,7 +3,6 @@ using Akka.Event;
 using MeshNet.Actors;
 using MeshNet.Actors.Health;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

@@ -7,7 +7,6 @@ using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Linux.Firewall;
 
 namespace MeshNet.Daemon.Mesh;
 

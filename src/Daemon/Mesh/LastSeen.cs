@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

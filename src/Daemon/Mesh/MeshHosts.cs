@@ -3,7 +3,6 @@ using Akka.Actor;
 using MeshNet.Contracts;
 using MeshNet.Daemon.AdminCluster;
 using MeshNet.Daemon.Control;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

@@ -10,7 +10,6 @@ using MeshNet.Daemon.AdminCluster;
 using MeshNet.Daemon.Control;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Messages;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Daemon.Mesh;

@@ -6,7 +6,6 @@ using MeshNet.Actors.Health;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

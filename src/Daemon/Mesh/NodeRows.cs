@@ -1,7 +1,6 @@
 using System.Text;
 using MeshNet.Actors.Gossip;
 using MeshNet.Hosting.Addresses;
-using MeshNet.Messages;
 using MeshNet.Protocol;
 
 namespace MeshNet.Daemon.Mesh;

@@ -18,7 +18,6 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Ownership;

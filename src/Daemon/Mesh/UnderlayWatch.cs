@@ -6,7 +6,6 @@ using MeshNet.Actors.Paths;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Underlay;
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Mesh;
 

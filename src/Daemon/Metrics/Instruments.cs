@@ -1,11 +1,7 @@
-using System.Diagnostics;
-using System.Diagnostics.Metrics;
-using MeshNet.Actors.Clients;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Netlink;
-using MeshNet.Messages;
 using MeshNet.Protocol.AdminCluster;
 
 namespace MeshNet.Daemon.Metrics;

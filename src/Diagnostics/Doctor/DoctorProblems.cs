@@ -1,5 +1,4 @@
 using MeshNet.Actors.Paths;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Paths;

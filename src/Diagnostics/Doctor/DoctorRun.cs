@@ -1,6 +1,4 @@
-using MeshNet.Actors;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Hosting.Configuration;
@@ -11,7 +9,6 @@ using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Overlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
 

@@ -5,7 +5,6 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Serialization.Metadata;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Linux.Nftables;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
 

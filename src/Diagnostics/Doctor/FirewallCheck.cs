@@ -1,8 +1,6 @@
-using MeshNet.Actors.Firewall;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Linux.FirewallProbes;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
 

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Firewall;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Doctor;
 

@@ -2,7 +2,6 @@ using MeshNet.Diagnostics.Firewall;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.Processes;
-using MeshNet.Linux.Routes;
 using MeshNet.Linux.RtNetlink;
 
 namespace MeshNet.Diagnostics.Doctor;

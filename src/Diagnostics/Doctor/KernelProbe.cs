@@ -1,6 +1,5 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.RtNetlink;

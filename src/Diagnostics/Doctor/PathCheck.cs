@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Firewall;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Diagnostics.Doctor;

@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Firewall;
 

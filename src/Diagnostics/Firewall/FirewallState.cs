@@ -1,7 +1,4 @@
-using MeshNet.Actors.Firewall;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.FirewallProbes;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Firewall;
 

@@ -3,7 +3,6 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Processes;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Firewall;
 

@@ -1,7 +1,6 @@
 using MeshNet.Actors.MeshNode;
 using MeshNet.Contracts;
 using MeshNet.Hosting.ActorRuntime;
-using MeshNet.Messages;
 
 namespace MeshNet.Diagnostics.Probes;
 

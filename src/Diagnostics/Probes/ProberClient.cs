@@ -3,7 +3,6 @@ using MeshNet.Contracts;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Diagnostics.Probes;

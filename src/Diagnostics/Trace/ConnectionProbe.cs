@@ -2,7 +2,6 @@ using System.Diagnostics;
 using MeshNet.Contracts;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Ingress;
-using MeshNet.Messages;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Diagnostics.Trace;

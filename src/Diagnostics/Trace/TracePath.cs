@@ -1,6 +1,5 @@
 using MeshNet.Actors.Driver;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 

@@ -1,6 +1,5 @@
 using MeshNet.Actors.Paths;
 using MeshNet.Diagnostics.Doctor;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 

@@ -1,5 +1,4 @@
 using MeshNet.Contracts;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Diagnostics.Trace;

@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Diagnostics.Firewall;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Diagnostics.Trace;

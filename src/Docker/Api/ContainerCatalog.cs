@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Docker.Api;
 
 /// <summary>What the Docker API serves at one moment.</summary>

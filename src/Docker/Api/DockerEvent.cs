@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Api;
 

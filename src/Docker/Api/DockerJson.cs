@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Api;
 

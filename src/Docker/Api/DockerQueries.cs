@@ -1,6 +1,5 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Docker.Api;

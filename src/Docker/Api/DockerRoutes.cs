@@ -3,7 +3,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 using Microsoft.AspNetCore.Http;
 
 namespace MeshNet.Docker.Api;

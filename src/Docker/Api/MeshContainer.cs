@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Docker.Api;
 
 /// <summary>A running container of any host, as the Docker API shows it.</summary>

@@ -1,7 +1,6 @@
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Engine;
 

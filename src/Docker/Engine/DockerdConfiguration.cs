@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Engine;
 

@@ -4,7 +4,6 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
-using MeshNet.Messages;
 using ContainerHealth = Docker.DotNet.Models.Health;
 using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
 

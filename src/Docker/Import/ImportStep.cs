@@ -1,7 +1,6 @@
 using System.Text;
 using MeshNet.Actors.Docker;
 using MeshNet.Docker.Engine;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Import;
 

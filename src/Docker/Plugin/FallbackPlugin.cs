@@ -1,5 +1,4 @@
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Docker.Plugin;
 

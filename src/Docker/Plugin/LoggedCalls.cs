@@ -1,6 +1,5 @@
 using Akka.Event;
 using MeshNet.Actors.Plugin;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Plugin;
 

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Docker.Plugin;
 
 /// <content>Docker's IPAM driver; other network drivers may use it too.</content>

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Plugin;
-using MeshNet.Messages;
 
 namespace MeshNet.Docker.Plugin;
 

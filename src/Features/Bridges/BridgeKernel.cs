@@ -1,12 +1,9 @@
 using MeshNet.Actors.Bridges;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Bridges;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.RtNetlink;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Bridges;
 

@@ -1,7 +1,5 @@
 using MeshNet.Contracts;
-using MeshNet.Linux.Netlink;
 using MeshNet.Linux.RtNetlink;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 

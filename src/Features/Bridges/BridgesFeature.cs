@@ -2,7 +2,6 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Bridges;
 using MeshNet.Linux.Bridges;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Bridges;
 

@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
-using MeshNet.Messages;
 using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Features.Bridges;

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Bridges;
 

@@ -3,8 +3,6 @@ using MeshNet.Contracts;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Linux.Clients;
-using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Clients;
 

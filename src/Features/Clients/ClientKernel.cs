@@ -6,7 +6,6 @@ using MeshNet.Linux.Dns;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Mesh;
 

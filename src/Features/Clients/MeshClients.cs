@@ -4,8 +4,6 @@ using MeshNet.Actors.Driver;
 using MeshNet.Cli.Clients;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Hosting.ActorRuntime;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Features.Clients;

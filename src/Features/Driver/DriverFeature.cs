@@ -2,7 +2,6 @@ using MeshNet.Actors.Driver;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Overlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Driver;
 

@@ -2,12 +2,9 @@ using System.Collections.Concurrent;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 using MeshNet.Linux.Containers;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.OverlayRules;
-using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Features.Driver;

@@ -1,6 +1,5 @@
 using MeshNet.Actors.Driver;
 using MeshNet.Linux.Overlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Driver;
 

@@ -6,7 +6,6 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Expose;
 

@@ -1,8 +1,6 @@
 using MeshNet.Actors.Expose;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Hosting.ActorRuntime;
-using MeshNet.Messages;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -7,7 +6,6 @@ using MeshNet.Diagnostics.Firewall;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.GatewayBridge;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.GatewayBridge;
 

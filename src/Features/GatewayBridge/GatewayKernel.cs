@@ -7,7 +7,6 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.GatewayBridge;
 

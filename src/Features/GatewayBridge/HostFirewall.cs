@@ -1,15 +1,12 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Firewall;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Docker.Engine;
 using MeshNet.Features.Bridges;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.GatewayBridge;
-using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Nftables;
-using MeshNet.Messages;
 using static MeshNet.Linux.Firewall.ForwardRules;
 
 namespace MeshNet.Features.GatewayBridge;

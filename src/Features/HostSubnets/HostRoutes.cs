@@ -3,10 +3,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Netlink;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.RtNetlink;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.HostSubnets;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;

@@ -6,9 +6,7 @@ using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Ipam;
 

@@ -5,10 +5,7 @@ using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
-using MeshNet.Linux.Routes;
 using MeshNet.Linux.RtNetlink;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;

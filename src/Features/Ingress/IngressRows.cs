@@ -1,8 +1,6 @@
-using MeshNet.Actors.Firewall;
 using MeshNet.Actors.Ingress;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Paths;
 

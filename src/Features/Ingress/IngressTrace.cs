@@ -2,7 +2,6 @@ using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Ingress;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;

@@ -4,7 +4,6 @@ using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Nftables;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;

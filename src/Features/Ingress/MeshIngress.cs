@@ -1,7 +1,6 @@
 using MeshNet.Actors.Ingress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Ingress;
 

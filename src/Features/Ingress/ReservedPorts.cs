@@ -1,9 +1,7 @@
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Ingress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;

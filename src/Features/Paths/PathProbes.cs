@@ -3,7 +3,6 @@ using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Features.Paths;

@@ -3,7 +3,6 @@ using MeshNet.Actors.Paths;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 

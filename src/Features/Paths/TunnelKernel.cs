@@ -1,7 +1,6 @@
 using MeshNet.Actors.Paths;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.WireGuard;
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Features.Paths;

@@ -1,10 +1,8 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.OverlayRules;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Policy;
 

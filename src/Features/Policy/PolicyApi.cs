@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
-using MeshNet.Messages;
 using MeshNet.Protocol.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

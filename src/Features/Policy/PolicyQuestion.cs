@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Policy;

@@ -1,8 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.OverlayRules;
-using MeshNet.Messages;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 

@@ -8,7 +8,6 @@ using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Logging;
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Features.Reset;
 

@@ -1,10 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Dns;
-using MeshNet.Linux.Dns;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Netlink;
-using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.RtNetlink;
 

@@ -1,11 +1,9 @@
 using System.Text.Json;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Reset;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Reset;
 

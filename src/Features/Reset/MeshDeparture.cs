@@ -2,7 +2,6 @@ using System.Diagnostics;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Reset;
 

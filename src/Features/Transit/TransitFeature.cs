@@ -3,7 +3,6 @@ using MeshNet.Actors.Transit;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Transit;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Transit;
 

@@ -1,5 +1,4 @@
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Addresses;
 

@@ -1,4 +1,3 @@
-using MeshNet.Messages;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Hosting.Addresses;

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Hosting.Addresses;
 
 /// <summary>A host as an operator names it: a DNS name or an IP address, with or without a port.</summary>

@@ -1,5 +1,4 @@
 using MeshNet.Hosting.Addresses;
-using MeshNet.Messages;
 using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Hosting.Configuration;

@@ -1,4 +1,3 @@
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Hosting.Configuration;

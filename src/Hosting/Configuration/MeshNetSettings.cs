@@ -4,7 +4,6 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Logging;
 using MeshNet.Hosting.Transport;
-using MeshNet.Messages;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;

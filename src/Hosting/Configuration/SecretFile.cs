@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using MeshNet.Hocon;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Configuration;
 

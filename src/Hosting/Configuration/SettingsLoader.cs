@@ -1,7 +1,6 @@
 using MeshNet.Hocon;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Logging;
-using MeshNet.Messages;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 

@@ -1,5 +1,4 @@
 using MeshNet.Hocon;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Configuration;
 

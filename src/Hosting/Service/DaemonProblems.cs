@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Hosting.Service;
 
 public static class DaemonProblems

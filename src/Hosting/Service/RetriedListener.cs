@@ -1,6 +1,5 @@
 using Akka.Event;
 using MeshNet.Contracts;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Service;
 

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Hosting.Service;
 

@@ -1,8 +1,6 @@
 using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Underlay;
 

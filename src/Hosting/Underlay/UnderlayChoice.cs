@@ -1,8 +1,6 @@
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Host;
-using MeshNet.Messages;
 
 namespace MeshNet.Hosting.Underlay;
 

@@ -5,8 +5,6 @@ using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
 using MeshNet.Linux.RtNetlink;
-using MeshNet.Messages;
-using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Hosting.Underlay;
 

@@ -1,5 +1,3 @@
-using MeshNet.Messages;
-
 namespace MeshNet.Hosting.Underlay;
 
 public static class UnderlayProblems

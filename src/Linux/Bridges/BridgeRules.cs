@@ -1,5 +1,4 @@
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Bridges;
 

@@ -2,7 +2,6 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Bridges;
 

@@ -1,9 +1,6 @@
 using MeshNet.Linux.Devices;
-using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.WireGuard;
 

@@ -1,7 +1,3 @@
-using MeshNet.Linux.Addresses;
-using MeshNet.Linux.Links;
-using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.WireGuard;

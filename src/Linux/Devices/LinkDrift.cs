@@ -1,6 +1,5 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Devices;
 

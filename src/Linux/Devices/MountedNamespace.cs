@@ -1,8 +1,4 @@
-using MeshNet.Linux.FastPath;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Overlay;
-using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Devices;

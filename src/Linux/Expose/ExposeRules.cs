@@ -1,6 +1,4 @@
 using MeshNet.Linux.Dns;
-using MeshNet.Linux.Firewall;
-using MeshNet.Linux.OverlayRules;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Expose;
 

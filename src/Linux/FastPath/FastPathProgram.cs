@@ -1,5 +1,4 @@
 using MeshNet.Linux.Bpf;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.OverlayRules;
 using static MeshNet.Linux.Bpf.BpfOperation;
 using static MeshNet.Linux.Bpf.BpfRegister;

@@ -1,6 +1,5 @@
 using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.FastPath;
 

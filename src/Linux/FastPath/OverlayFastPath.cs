@@ -5,7 +5,6 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using Tmds.Linux;
 
 namespace MeshNet.Linux.FastPath;

@@ -1,4 +1,3 @@
-using MeshNet.Linux.Bridges;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 

@@ -3,7 +3,6 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.FirewallProbes;
 

@@ -1,4 +1,3 @@
-using MeshNet.Linux.Bridges;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;

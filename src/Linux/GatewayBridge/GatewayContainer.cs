@@ -1,4 +1,3 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Overlay;

@@ -2,7 +2,6 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.GatewayBridge;

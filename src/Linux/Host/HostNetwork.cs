@@ -1,6 +1,5 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
 using static Tmds.Linux.LibC;
 

@@ -1,9 +1,7 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 using MeshNet.Linux.Transit;

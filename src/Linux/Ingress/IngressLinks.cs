@@ -1,10 +1,7 @@
-using MeshNet.Linux.Addresses;
-using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Transit;
 

@@ -1,6 +1,4 @@
-using MeshNet.Linux.Bridges;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Ingress;
 

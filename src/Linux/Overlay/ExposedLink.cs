@@ -1,4 +1,3 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;

@@ -1,5 +1,3 @@
-using MeshNet.Linux.Addresses;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;

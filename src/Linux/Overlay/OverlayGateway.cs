@@ -1,8 +1,6 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.Overlay;

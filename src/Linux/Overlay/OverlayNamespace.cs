@@ -1,6 +1,5 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.FastPath;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.OverlayRules;
 

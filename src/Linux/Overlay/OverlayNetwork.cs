@@ -1,6 +1,5 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.FastPath;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;

@@ -1,6 +1,5 @@
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 
 namespace MeshNet.Linux.OverlayRules;

@@ -1,6 +1,5 @@
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.OverlayRules;
 

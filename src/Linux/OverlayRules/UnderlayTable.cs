@@ -1,7 +1,6 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.OverlayRules;
 

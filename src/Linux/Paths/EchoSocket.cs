@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Paths;
 

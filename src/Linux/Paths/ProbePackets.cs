@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Overlay;
 using static MeshNet.Linux.Monitoring.SocketFilter;
 
 namespace MeshNet.Linux.Paths;

@@ -1,5 +1,4 @@
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 

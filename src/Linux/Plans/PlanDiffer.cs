@@ -4,7 +4,6 @@ using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.Plans;

@@ -1,10 +1,7 @@
-using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Devices;
-using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Neighbours;
-using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 

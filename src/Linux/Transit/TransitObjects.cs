@@ -1,5 +1,4 @@
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using static MeshNet.Linux.Plans.KernelDeclaration;
 

@@ -1,7 +1,4 @@
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
-using MeshNet.Linux.OverlayRules;
 
 namespace MeshNet.Linux.Transit;
 

@@ -1,7 +1,5 @@
 using MeshNet.Linux.Devices;
-using MeshNet.Linux.Links;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.Plans;
 

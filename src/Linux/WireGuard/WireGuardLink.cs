@@ -1,7 +1,6 @@
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 
 namespace MeshNet.Linux.WireGuard;

@@ -5,7 +5,6 @@ using MeshNet.Cli;
 using MeshNet.Contracts;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Import;
-using MeshNet.Messages;
 
 namespace MeshNet.Node.Commands;
 

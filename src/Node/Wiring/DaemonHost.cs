@@ -26,8 +26,6 @@ using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Storage;
 using MeshNet.Hosting.Transport;
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Neighbours;
-using MeshNet.Messages;
 
 namespace MeshNet.Node.Wiring;
 

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
-using MeshNet.Daemon.Http;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Diagnostics.Probes;
@@ -9,7 +8,6 @@ using MeshNet.Diagnostics.Trace;
 using MeshNet.Docker.Engine;
 using MeshNet.Features.Clients;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Node.Wiring;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Tests.Driver;
 
 namespace MeshNet.Actors.Tests.Bridges;

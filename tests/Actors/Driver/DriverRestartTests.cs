@@ -1,5 +1,3 @@
-using MeshNet.Actors.Driver;
-
 namespace MeshNet.Actors.Tests.Driver;
 
 public sealed class DriverRestartTests : DriverTestKit

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.Tests.Driver;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Bpf;
 using MeshNet.Linux.Tests.Overlay;
 

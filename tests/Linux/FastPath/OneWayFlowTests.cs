@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Tests.Overlay;
 
 namespace MeshNet.Linux.Tests.FastPath;

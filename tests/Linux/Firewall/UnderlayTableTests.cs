@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Tests.Overlay;
 

@@ -1,6 +1,5 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
-using MeshNet.Linux.Neighbours;
 
 namespace MeshNet.Linux.Tests.Neighbours;
 

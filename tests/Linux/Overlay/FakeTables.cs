@@ -1,6 +1,5 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Neighbours;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Tests.Overlay;
 

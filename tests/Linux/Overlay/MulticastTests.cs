@@ -3,7 +3,6 @@ using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Tests.Overlay;
 

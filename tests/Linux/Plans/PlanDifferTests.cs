@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
-using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 

@@ -1,7 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
-using MeshNet.Daemon.Mesh;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;

@@ -1,5 +1,4 @@
 using MeshNet.Cli.Keys;
-using MeshNet.Linux.Processes;
 
 namespace MeshNet.Node.Tests.Cli;
 

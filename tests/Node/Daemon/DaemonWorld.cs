@@ -26,7 +26,6 @@ using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Storage;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
-using MeshNet.Linux.Firewall;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Wiring;
 using MeshNet.Protocol;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Node.Tests.GatewayBridge;
 using static MeshNet.Node.Tests.GatewayBridge.GatewayWorld;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Node.Tests.GatewayBridge;

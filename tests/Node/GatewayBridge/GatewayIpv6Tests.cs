@@ -1,4 +1,3 @@
-using MeshNet.Actors.GatewayBridge;
 using static MeshNet.Node.Tests.GatewayBridge.GatewayWorld;
 
 namespace MeshNet.Node.Tests.GatewayBridge;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Features.Reset;
 using MeshNet.Linux.Firewall;

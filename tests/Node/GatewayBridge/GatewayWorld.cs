@@ -1,9 +1,7 @@
 using System.Text;
-using MeshNet.Actors.GatewayBridge;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;

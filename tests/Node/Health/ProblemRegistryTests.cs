@@ -1,8 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using MeshNet.Actors.Health;
 using MeshNet.Node.Wiring;
-using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Health;
 

@@ -4,7 +4,6 @@ using MeshNet.Actors.Clients;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Daemon.Api;
-using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Links;

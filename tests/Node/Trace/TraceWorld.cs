@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Linux.Firewall;
 using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Tests.Overlay;
 using MeshNet.Node.Tests.Driver;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Driver;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
