@@ -174,7 +174,8 @@ public sealed record EndpointRecord(
     /// <summary>Ends after the last field that differs from its default.</summary>
     private void WriteOptional(WireWriter writer)
     {
-        int fields = Client is not null || Ingress.Any(port => port.EncodedHosts is not null) ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
+        bool hasLastField = Client is not null || Ingress.Any(port => port.EncodedHosts is not null);
+        int fields = hasLastField ? 4 : !Sharers.IsEmpty ? 3 : Kind != EndpointKind.Container ? 2 : !Labels.IsEmpty ? 1 : 0;
         if (fields >= 1)
         {
             Labels.Write(writer);
