@@ -23,7 +23,7 @@ public sealed class CliContext
     public Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs" };
 
     /// <summary>Whether a person reads the output. Scripts parse what goes to a pipe or a file, so that keeps its lines and columns.</summary>
-    internal Predicate<TextWriter> IsTerminal { get; init; } = TerminalWriter.IsTerminal;
+    public Predicate<TextWriter> IsTerminal { get; init; } = TerminalWriter.IsTerminal;
 
     public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
 

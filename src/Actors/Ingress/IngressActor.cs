@@ -219,7 +219,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             string name = loser.Endpoint.Name;
             yield return loser.Port.Ports == service.Ports
                 ? IngressProblems.PortConflict.Raise(name, (service.Place, name, service.Name))
-                : IngressProblems.RangeOverlap.Raise(name, (loser.Port.Place, name, service.Place, service.Name));
+                : IngressProblems.Overlap.Raise(name, (loser.Port.Place, name, service.Place, service.Name));
         }
     }
 

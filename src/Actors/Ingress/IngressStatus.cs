@@ -99,7 +99,7 @@ public static class IngressProblems
             + "The problem ends 2 minutes after the last refusal.",
     };
 
-    public static readonly ProblemType<(string port, string container, string other, string service)> RangeOverlap = new(
+    public static readonly ProblemType<(string port, string container, string other, string service)> Overlap = new(
         "ingress-range-overlap",
         Severity.Critical,
         "{port} is not forwarded to container {container}, because it overlaps {other} of the service {service}",

@@ -76,7 +76,7 @@ public static class MeshCommands
         output.WriteLine(
             isNew ? "Created a mesh, with this host as its first member." : "This host is in a mesh already.");
         Array.ForEach(lines[1..], note => output.WriteLine($"Note: {note.TrimStart('#', ' ')}"));
-        PrintStep("To add a host, run this there as root. Keep it secret; 'meshnet token' prints it again.", lines[0]);
+        PrintStep("To add a host, run this there as root, and keep it secret:", lines[0]);
         PrintStep("Then create a network, on any host:", "docker network create -d meshnet --ipam-driver meshnet demo");
 
         void PrintStep(string purpose, string command)

@@ -68,6 +68,7 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
             _ when port.EndsWith("tcp", StringComparison.Ordinal) => $"MeshNet cannot connect there from {from.Name}",
             _ => "only TCP can be tested without sending data to the server",
         };
-        return new(TraceStep.Of(from.Node, matter, $"{port} is not tested", null), $"nothing was sent to {port}: {why}");
+        TraceStep untested = TraceStep.Of(from.Node, matter, $"{port} is not tested", null);
+        return new(untested, $"nothing was sent to {port}: {why}");
     }
 }

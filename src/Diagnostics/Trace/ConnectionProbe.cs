@@ -6,7 +6,7 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Diagnostics.Trace;
 
-/// <summary>Tests the ends of a connection that are on this host: the client's handshake, the server's socket.</summary>
+/// <summary>Tests this host's ends of a connection: the client's handshake, the server's socket.</summary>
 /// <param name="findProcess">Returns a process of a container; 0 if it has none.</param>
 public sealed class ConnectionProbe(
     MeshView view, IEnumerable<IFeatureTrace> features, Func<string, Task<int>> findProcess)

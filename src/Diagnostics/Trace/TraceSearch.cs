@@ -200,8 +200,8 @@ public static class TraceSearch
     {
         public string Name => TracePair.NameOf(Endpoint);
 
-        public bool IsServing =>
-            Endpoint is { IsOnDeadHost: false, Record.Health: EndpointHealth.None or EndpointHealth.Healthy };
+        public bool IsServing => Endpoint.Record.Kind != EndpointKind.Job
+            && Endpoint is { IsOnDeadHost: false, Record.Health: EndpointHealth.None or EndpointHealth.Healthy };
 
         public bool IsCalled(string text) =>
             Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))

@@ -16,7 +16,7 @@ public static class IngressFeature
             [
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
-                IngressProblems.RangeOverlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
+                IngressProblems.Overlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
                 IngressProblems.NoListener, IngressTrace.PortFails,
             ]))
     {

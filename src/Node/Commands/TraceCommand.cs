@@ -63,7 +63,7 @@ public static class TraceCommand
     {
         if (!report.Halves.IsEmpty)
         {
-            PrintContainers(output, report);
+            PrintContainers(output, report, context.IsTerminal(output));
         }
         else if (report.Steps is [{ Fault: not null }, ..])
         {
@@ -80,7 +80,7 @@ public static class TraceCommand
         }
     }
 
-    private static void PrintContainers(TextWriter output, TraceReport report)
+    private static void PrintContainers(TextWriter output, TraceReport report, bool isTerminal)
     {
         IEnumerable<string[]> containers = report.Halves.Select(half => Row(half.Network, half.Own, half.Container));
         if (report.Halves is [var only])
@@ -88,7 +88,16 @@ public static class TraceCommand
             containers = containers.Append(Row(only.Network, only.Peer, null));
         }
 
-        Table.Print(output, ["CONTAINER", "HOST", "ADDRESS", "MAC", "INTERFACE", "MTU", "NAMES"], containers);
+        string[] header = ["CONTAINER", "HOST", "ADDRESS", "MAC", "INTERFACE", "MTU", "NAMES"];
+        if (isTerminal)
+        {
+            Table.PrintFitted(output, header, containers, dispensable: ["MAC", "INTERFACE", "MTU"]);
+        }
+        else
+        {
+            Table.Print(output, header, containers);
+        }
+
         output.WriteLine();
     }
 

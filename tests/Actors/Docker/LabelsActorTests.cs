@@ -191,6 +191,20 @@ public sealed class LabelsActorTests : LabelsTestKit
         Assert.Contains("its ports are not published: host port 8080/tcp is taken: free the port, or 'docker rm -f web'", Line().Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("meshnet.alow", "label-ignored", "open to everyone")]
+    [InlineData("meshnet.alias", "label-ignored", "does nothing without")]
+    [InlineData("meshnet.netwrk", "label-invalid", "not attached")]
+    public void Only_a_container_that_lacks_a_network_is_called_not_attached(string label, string code, string says)
+    {
+        Start();
+        Engine.Containers.Add(Mesh.Container('c', "web", labels: [(label, "demo")]) with { NetworkMode = "demo" });
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+
+        Assert.Equal(code, Problem.Type.Code);
+        Assert.Contains(says, Problem.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_unknown_label_is_a_problem_of_a_container_that_is_attached()
     {
@@ -201,7 +215,7 @@ public sealed class LabelsActorTests : LabelsTestKit
 
         Assert.Equal("attached", Line().State);
         Assert.Contains("did you mean meshnet.alias?", Line().Error, StringComparison.Ordinal);
-        Assert.Equal((LabelProblems.Ignored, "docker rm -f web"), (Problem.Type, Problem.Remedy));
+        Assert.Equal((LabelProblems.Ignored, "docker inspect web"), (Problem.Type, Problem.Remedy));
         Assert.Contains("meshnet.alais", Problem.Message, StringComparison.Ordinal);
     }
 

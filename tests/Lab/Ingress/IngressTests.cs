@@ -145,6 +145,23 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task A_large_range_leads_to_another_host_which_reports_a_port_without_a_server()
+    {
+        await CreateNetworkEverywhere("demo");
+        _ = (await Node1.Docker(
+            "run", "-d", "--name", "game", "--network", "demo", "--label", "meshnet.ingress=10000-19999, 81",
+            "lab", "httpd", "-f", "-p", "15000", "-h", "/etc")).Output;
+
+        await Eventually.Becomes(
+            "a port of the range answers",
+            () => Lab.Outside("curl", "-fsS", "-m", "1", $"http://{Node3.Address}:15000/hostname"),
+            answer => answer.Ok);
+        _ = (await Node3.Exec("curl", "-fsS", "-m", "5", "http://127.0.0.1:15000/hostname")).Output;
+        await Eventually.Prints("the other port fails", () => Node3.MeshNet("ingress", "ls"), text =>
+            text.Contains("fails: game does not listen on 81/tcp, but on 15000/tcp", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_wrong_label_is_told_with_what_to_write()
     {
         await CreateNetworkEverywhere("demo");

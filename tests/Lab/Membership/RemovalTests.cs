@@ -52,6 +52,7 @@ public sealed class RemovalTests : IAsyncLifetime
         _ = (await _lab.Script("boot", ["3"], Booting)).Output;
         await Eventually.Prints("node 3 says that it was removed", () => Node3.MeshNet("status"),
             text => text.Contains("was removed from the mesh", StringComparison.Ordinal));
+        Assert.Matches("docker-node3 +removed", (await Node3.MeshNet("node", "ls")).Output);
         (await Node3.MeshNet("network", "create", "refused")).Complains("was removed from the mesh", "meshnet join");
 
         _ = (await Node3.Join()).Output;

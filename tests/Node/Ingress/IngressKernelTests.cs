@@ -384,9 +384,10 @@ public sealed class IngressKernelTests : IDisposable
     [InlineData("0.0.0.0:80", "true", "does not listen on 8080/tcp, but on 80/tcp")]
     [InlineData("127.0.0.11:80", "true", "does not listen on 8080/tcp, or on any other TCP port")]
     [InlineData("127.0.0.1:8080", "true", "listens on 8080/tcp only at 127.0.0.1, not at 0.0.0.0")]
-    [InlineData("0.0.0.0:8080", "iptables -A OUTPUT ! -o wg0 -j REJECT", "has a firewall that blocks its replies on mni0")]
+    [InlineData("0.0.0.0:8080", "iptables -A OUTPUT ! -o wg0 -j REJECT",
+        "has a firewall that blocks its replies on mni0")]
     [InlineData("0.0.0.0:8080", "iptables -P INPUT DROP", "has a firewall that may block clients")]
-    public void A_container_that_cannot_serve_its_port_is_found_without_a_connection(string at, string rule, string? why)
+    public void An_unserved_port_is_found_without_a_connection_to_the_server(string at, string rule, string? why)
     {
         Shell(0, $"ip link set lo up; {rule}");
         using Socket server = Serve(_world.Containers[0].Inside, IPEndPoint.Parse(at));
@@ -400,10 +401,11 @@ public sealed class IngressKernelTests : IDisposable
     public void A_new_uplink_bridge_changes_the_rules_without_counting_as_a_repair()
     {
         _kernel.Apply([Here(0)]);
-        _world.Host.Execute("sh", "-ec", "ip link add br0 type bridge; ip link add eth7 master br0 type veth peer eth8");
+        _world.Host.Execute(
+            "sh", "-ec", "ip link add br0 type bridge; ip link add eth7 master br0 type veth peer eth8");
 
         Assert.True(_kernel.Reconcile([Here(0)]).IsUnchanged);
-        Assert.Contains("br0", _world.Host.Execute("nft", "list", "table", "meshnet_ingress"), StringComparison.Ordinal);
+        Assert.Contains("br0", _world.Host.Execute("nft", "list table meshnet_ingress"), StringComparison.Ordinal);
     }
 
     public void Dispose()

@@ -57,6 +57,18 @@ public sealed class Hosts_expose_networks
     }
 
     [Fact]
+    public void Commands_take_the_id_that_the_list_of_networks_prints()
+    {
+        string id = $"{_demo}"[..12];
+
+        _cluster.Ask<EndpointBound>(1, new ExposeNetwork(id));
+        _cluster.Ask<AddressSpaceReport>(1, new GetAddressSpace(id));
+        _cluster.Ask<Acknowledged>(1, new UnexposeNetwork(id));
+        Refuses(1, new CloseNetwork(id[..2]), "not found");
+        _cluster.Ask<Acknowledged>(1, new CloseNetwork(id));
+    }
+
+    [Fact]
     public void A_network_that_was_removed_behind_a_partition_ends_the_exposure()
     {
         _cluster.Ask<EndpointBound>(1, new ExposeNetwork("demo"));

@@ -92,6 +92,7 @@ public sealed class Hosts_leave
         Assert.All(Enumerable.Range(0, 3), i => Assert.True(cluster.Machine(i).Replicas.HasLeft(cluster.Nodes[0])));
         Refused refused = cluster.Ask<Refused>(0, new RequestPool("", "", StateMachineCluster.NoOptions, V6: false));
         Assert.Equal("this host has left the mesh: to come back, run 'meshnet join'", refused.Reason);
+        cluster.Ask<Acknowledged>(0, new UnbindNetwork("a network that Docker removes"));
     }
 
     [Fact]
