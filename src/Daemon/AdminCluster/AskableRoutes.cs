@@ -30,6 +30,7 @@ internal static class AskableRoutes
         ("POST", "/meshnet/log-level"),
         ("GET", "/meshnet/trace/*/*/half"),
         ("GET", "/meshnet/trace/*/*/connection"),
+        ("GET", "/meshnet/dial/*"),
     ];
 
     /// <param name="path">Without its query.</param>

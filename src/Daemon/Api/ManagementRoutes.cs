@@ -90,6 +90,14 @@ public static class ManagementRoutes
                 RouteParameter.From,
                 RouteParameter.To,
                 new("port", "The destination port; without it, one that the policy allows", "5432"));
+        Get(routes, "/meshnet/dial/{host}", ModelJson.Default.TraceConnection, async context =>
+        {
+            MembershipView members = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
+            return await ConnectionProbe.DialAsync(members, Value(context, "host")).ConfigureAwait(false);
+        })
+            .Describe(
+                "Connects to an open host's advertised address; tries nothing for any other host",
+                new RouteParameter("host", "The host's whole id", "0dcb78f97a4f0712b2757562b35f6b40"));
         MapChanges(routes, control);
         TokenRoutes.Map(routes, control);
     }

@@ -94,7 +94,7 @@ public static class DoctorProblems
 
     public static readonly ProblemType<string> ExternalUntested = new(
         "external-address-untested", Severity.Notice,
-        "this host advertises {address}, which may be wrong: no host at another site reaches it there now",
+        "this host advertises {address}, which may be wrong: no host at another site could test it",
         Remedy.Steps("compare it with this host's public address, and run doctor again when such a host has joined"));
 
     public static readonly ProblemType<(string host, string advice)> NoPath = new(

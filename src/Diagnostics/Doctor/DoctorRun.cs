@@ -55,7 +55,8 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
 
         if (mesh.IsInMesh)
         {
-            all.AddRange(ExternalCheck.Evaluate(mesh.External, mesh.Nodes, mesh.Paths));
+            all.AddRange(
+                await ExternalCheck.RunAsync(mesh.External, mesh.Nodes, daemon, cancellation).ConfigureAwait(false));
             all.AddRange(NatCheck.Evaluate(mesh.Nodes, examined.Ports));
             all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input));
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));

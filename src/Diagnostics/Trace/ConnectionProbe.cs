@@ -39,6 +39,13 @@ public sealed class ConnectionProbe(
         }
     }
 
+    /// <summary>Connects to the advertised gossip address of another host, if that host is open.</summary>
+    /// <param name="host">The host's id.</param>
+    public static Task<TraceConnection> DialAsync(MembershipView members, string host) =>
+        members.Members.Values.FirstOrDefault(member => $"{member.Id}" == host) is { IsOutboundOnly: false } open
+            ? ConnectAsync(new($"{open.Address.Port}/tcp", Allowed: true), Environment.ProcessId, open.Address)
+            : Task.FromResult(new TraceConnection("", Allowed: true));
+
     private static async Task<TraceConnection> ConnectAsync(TraceConnection known, int process, IPEndPoint server)
     {
         using ContainerSide client = ContainerSide.Open(process);
