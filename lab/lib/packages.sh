@@ -50,6 +50,10 @@ missing_packages() {
   [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P etcd >/dev/null || echo etcd-server
   # A long test follows its guide.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P caddy >/dev/null || echo caddy
+  # A long test gets a certificate from this ACME server.
+  for command in pebble openssl; do
+    [ -z "${MESHNET_TESTS_LONG:-}" ] || type -P "$command" >/dev/null || echo "$command"
+  done
   # A long test shifts the clock of a daemon with it.
   [ -z "${MESHNET_TESTS_LONG:-}" ] || compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || echo libfaketime
 }

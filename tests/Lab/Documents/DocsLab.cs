@@ -3,7 +3,14 @@ namespace MeshNet.Lab.Tests.Documents;
 /// <summary>Three hosts for documents alone: some take hosts out of the mesh, or begin before there is one.</summary>
 public sealed class DocsLab : IAsyncLifetime
 {
-    public DockerLab Lab { get; } = DockerLab.Another(hosts: 3);
+    public DocsLab()
+        : this(DockerLab.Another(hosts: 3))
+    {
+    }
+
+    internal DocsLab(DockerLab lab) => Lab = lab;
+
+    public DockerLab Lab { get; }
 
     public async Task InitializeAsync()
     {

@@ -35,6 +35,7 @@ public sealed class DocsTests(DocsLab lab) : IClassFixture<DocsLab>
             .Append(Path.Combine(Root, "README.md"))
             .Select(path => Path.GetRelativePath(Root, path))
             .Except(DiscoveryGuideTests.Guides)
+            .Except(SetUpGuideTests.Guides)
             .Where(path => DocsLab.BlocksOf(path).Any(block => block.Runs))
             .Order(StringComparer.Ordinal),
     ];
