@@ -74,12 +74,37 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(isReached, (await Node2.In("on2", "ping", "-c", "1", "-W", "2", "fe80::77:1%eth1")).Ok);
     }
 
-    [Theory]
-    [InlineData("bad/name", "", "'bad/name'")]
-    [InlineData("six", "fd00:1::/64", "fd00:1::/64 without --ipv6")]
-    public async Task What_docker_tells_only_when_the_network_is_there_removes_it_again_and_is_said(string name, string subnet, string words)
+    [Fact]
+    public async Task A_network_with_an_invalid_name_is_removed_and_status_says_why()
     {
-        _ = await Node1.CreateNetwork(name, subnet.Length == 0 ? [] : ["--subnet", "10.61.0.0/24", "--subnet", subnet]);
+        _ = await Node1.CreateNetwork("bad/name");
+        await IsRemoved("bad/name", "'bad/name'");
+    }
+
+    /// <summary>Docker 29 shows only the subnets that it has allocated, so MeshNet cannot learn of this one.</summary>
+    [Fact]
+    public async Task An_ipv6_subnet_without_ipv6_is_refused_if_docker_shows_it_and_else_ignored_as_on_a_bridge()
+    {
+        const string Ignored = "fd00:1::/64";
+        string[] subnets = ["--subnet", "10.61.0.0/24", "--subnet", Ignored];
+        _ = (await Node1.Docker(["network", "create", .. subnets, "plain"])).Output;
+        CommandResult bridge = await Node1.Docker("network", "inspect", "plain");
+        await Lab.RemoveLocalNetworks(Node1, "plain");
+
+        if (bridge.Output.Contains(Ignored, StringComparison.Ordinal))
+        {
+            _ = await Node1.CreateNetwork("six", subnets);
+            await IsRemoved("six", $"{Ignored} without --ipv6");
+        }
+        else
+        {
+            await CreateNetworkEverywhere("six", subnets);
+            Assert.Equal("false", (await Node2.Docker("network", "inspect", "-f", "{{.EnableIPv6}}", "six")).Output);
+        }
+    }
+
+    private async Task IsRemoved(string name, string words)
+    {
         string status = await Eventually.Prints($"why {name} is gone", () => Node1.MeshNet("status"), text => text.Contains(words, StringComparison.Ordinal));
         Assert.Contains(words, status);
         await Eventually.Becomes("no network", Node1.Networks, networks => networks.Length == 0);
