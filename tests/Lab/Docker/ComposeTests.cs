@@ -41,6 +41,10 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
     }
 
     [ComposeFact]
+    public Task One_file_shares_its_networks_with_the_newest_compose() =>
+        OneFileSharesItsNetworks(ComposeFactAttribute.Program!);
+
+    [ComposeFact]
     public async Task A_changed_network_is_refused_while_another_host_uses_the_old_one_and_applied_afterwards()
     {
         _ = (await Shop(Node1, isInternal: false, "up -d")).Output;

@@ -3,13 +3,20 @@ namespace MeshNet.Lab.Tests;
 /// <summary>A host with Podman in Docker's place: its API answers at Docker's socket, and it knows no network plugins.</summary>
 public sealed class PodmanTests(DockerLab lab) : LabTest(lab)
 {
-    /// <summary>Its disk is an overlay, on which there can be no other; and where there is crun, it may refuse this machine's control groups.</summary>
-    private const string Program = "podman --storage-driver vfs --runtime runc";
+    private const string Conda = "/var/cache/meshnet-lab/podman-5";
 
-    private const string Serve =
+    /// <summary>The machine's Podman, or the one that <c>tests/run --podman 5</c> has installed.</summary>
+    private static readonly string Executable = Environment.GetEnvironmentVariable("MESHNET_LAB_PODMAN") == "5"
+        ? $"env CONTAINERS_HELPER_BINARY_DIR={Conda}/lib/podman {Conda}/bin/podman --conmon {Conda}/bin/conmon"
+        : "podman";
+
+    /// <summary>Its disk is an overlay, on which there can be no other; and where there is crun, it may refuse this machine's control groups.</summary>
+    private static readonly string Program = $"{Executable} --storage-driver vfs --runtime runc";
+
+    private static readonly string Serve =
         $"rm -f /run/docker.sock; setsid {Program} system service --time=0 unix:///run/docker.sock >/run/lab/podman.log 2>&1 & echo $! >/run/lab/podman.pid";
 
-    private const string End =
+    private static readonly string End =
         $"{Program} rm --all --force --time 0; kill $(cat /run/lab/podman.pid); rm -f /run/docker.sock; ip link delete cni-podman0";
 
     private static readonly string[] Labelled = ["run", "-d", "--label", "meshnet.network=demo"];
@@ -25,6 +32,7 @@ public sealed class PodmanTests(DockerLab lab) : LabTest(lab)
         {
             _ = (await Node3.Exec("sh", "-c", Serve)).Output;
             await Eventually.Becomes("the daemon finds Podman", Node3.Status, status => status.Contains("Podman ", StringComparison.Ordinal));
+            Figures.Print((await Podman("--version")).Output);
             _ = (await Podman("import", Lab.Image, "lab")).Output;
 
             // Without a network it has no resolver file, and with one of Podman's it has the host's name servers.
