@@ -26,7 +26,7 @@ internal sealed class HealthCheck(DaemonContext context)
         Problem?[] daemon =
         [
             context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.DockerApi?.Problem, context.Failures?.Problem,
-            DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), RootUser.NamespaceProblem,
+            DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), Platform.Problem,
         ];
         _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>());
         return ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);

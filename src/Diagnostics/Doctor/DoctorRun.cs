@@ -19,7 +19,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
     {
         using OverlayHost host = OverlayHosts.Open(settings);
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
-        all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory, parts.Kernel), RootUser.NamespaceProblem));
+        all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory, parts.Kernel), Platform.Problem));
         MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
         if (mesh.IsWhole || !mesh.Nodes.IsEmpty)
         {

@@ -66,6 +66,15 @@ public static class DaemonProblems
         Help = "Docker's `userns-remap` is not affected, because it puts only the containers into a user namespace.",
     };
 
+    public static readonly ProblemType<(string version, string minimum)> KernelTooOld = new(
+        "kernel-too-old",
+        Severity.Warning,
+        "this host runs Linux {version}, and MeshNet needs {minimum} or later: containers may fail to join networks",
+        Remedy.Steps("install a newer kernel, and reboot"))
+    {
+        Help = "The daemon still starts, because a vendor may have added the missing features to an older kernel.",
+    };
+
     public static readonly ProblemType<string> FewDescriptors = new(
         "file-descriptors-low",
         Severity.Warning,

@@ -59,9 +59,9 @@ public static class DaemonHost
             EngineAdapter engine = new(docker, TimeProvider.System);
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
-            if (RootUser.NamespaceProblem is { } confined)
+            if (Platform.Problem is { } unsupported)
             {
-                system.Log.Error("{0}", confined.Message);
+                system.Log.Error("{0}", unsupported.Message);
             }
 
             foreach (string failureMessage in NeighbourLimits.Raise())

@@ -47,6 +47,7 @@ public static class ProblemRegistry
         [
             DaemonProblems.TaskFailed, DaemonProblems.Stuck, DaemonProblems.ReloadFailed, DaemonProblems.ApplyFailed, DaemonProblems.RestartNeeded, DaemonProblems.ApiClosed,
             DaemonProblems.DockerApiClosed, DaemonProblems.FewDescriptors, DaemonProblems.InUserNamespace,
+            DaemonProblems.KernelTooOld,
         ]),
         new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
         new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
