@@ -45,7 +45,14 @@ internal static class NetworkDifferences
     private static string Text(IEnumerable<NetworkSubnet> parts) => string.Join(" and ", parts.Select(part => $"{part.Subnet} with gateway {Ipv4.ToText(part.Gateway)}"));
 
     private static IEnumerable<string> Pairs(string kind, ImmutableSortedDictionary<string, string> asked, ImmutableSortedDictionary<string, string> present) =>
-        asked.Keys.Union(present.Keys).SelectMany(key => Value($"{kind} {Printable.Shorten(key)}", asked.GetValueOrDefault(key, None), present.GetValueOrDefault(key, None)));
+        asked.Keys.Union(present.Keys).SelectMany(key => Optional($"{kind} {Printable.Shorten(key)}", asked.GetValueOrDefault(key), present.GetValueOrDefault(key)));
+
+    /// <summary>A missing value differs from the value "none".</summary>
+    private static IEnumerable<string> Optional(string name, string? asked, string? present)
+    {
+        string missing = asked == None || present == None ? "not set" : None;
+        return Value(name, asked ?? missing, present ?? missing);
+    }
 
     private static IEnumerable<string> Value(string name, bool asked, bool present) => Value(name, asked ? "true" : "false", present ? "true" : "false");
 
