@@ -42,6 +42,7 @@ public static class RecordCodec
         RecordKind.NetworkUse => NetworkUse.Decode(value),
         RecordKind.VirtualIp => VirtualIpRecord.Decode(value),
         RecordKind.Listening => ListeningRecord.Decode(value),
+        RecordKind.Attributes => AttributesRecord.Decode(value),
         _ => null,
     };
 }

@@ -34,6 +34,8 @@ public readonly record struct RecordKey(RecordKind Kind, UInt128 First, UInt128 
 
     public static readonly RecordKey Encryption = new(RecordKind.Encryption, 0, 0);
 
+    public static readonly RecordKey Attributes = new(RecordKind.Attributes, 0, 0);
+
     public static RecordKey Network(NetworkId network) => new(RecordKind.Network, network.Value, 0);
 
     public static RecordKey NetworkClosing(NetworkId network) => new(RecordKind.NetworkClosing, network.Value, 0);
@@ -186,4 +188,7 @@ public enum RecordKind : byte
 
     /// <summary>An address that this node has set aside as a service's virtual IP.</summary>
     VirtualIp = 40,
+
+    /// <summary>What this host's features tell the other hosts.</summary>
+    Attributes = 44,
 }

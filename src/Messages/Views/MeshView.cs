@@ -51,6 +51,15 @@ public sealed record MeshView(
     /// <summary>For each peer, the secret from which the preshared keys of its tunnels derive.</summary>
     public ImmutableSortedDictionary<NodeId, ClusterSecret> TunnelSecrets { get; init; } =
         ImmutableSortedDictionary<NodeId, ClusterSecret>.Empty;
+
+    public ImmutableSortedDictionary<NodeId, AttributesRecord> Attributes { get; init; } =
+        ImmutableSortedDictionary<NodeId, AttributesRecord>.Empty;
+
+    /// <returns>Empty if the host has no such attribute, or was downgraded and so cannot withdraw it.</returns>
+    public string AttributeOf(NodeId host, string name) =>
+        Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.PairKeys
+            ? Attributes.GetValueOrDefault(host, AttributesRecord.None).Values.GetValueOrDefault(name, "")
+            : "";
 }
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>

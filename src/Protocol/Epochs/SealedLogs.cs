@@ -34,6 +34,7 @@ public sealed class SealedLogs(MeshContext context)
 
     private static bool EndsAtRemoval(RecordKind kind) =>
         kind is RecordKind.Node or RecordKind.Endpoint or RecordKind.NetworkClosing or RecordKind.NetworkUse
+            or RecordKind.Attributes
             or RecordKind.HostSubnets or RecordKind.Ingress or RecordKind.Bridges or RecordKind.Listening or RecordKind.Tunnel or RecordKind.Paths or RecordKind.Encryption;
 
     private static bool EndsAtSettlement(RecordKind kind) => kind is RecordKind.Network or RecordKind.Block;

@@ -152,6 +152,7 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
             case DescribeTunnel host: Publish(request, RecordKey.Tunnel, host.Tunnel.Encode()); break;
             case DescribeEncryption host: Publish(request, RecordKey.Encryption, new EncryptionRecord(host.Stage).Encode()); break;
             case DescribePaths host: Publish(request, RecordKey.Paths, host.Paths.Encode()); break;
+            case DescribeAttribute attribute: Publish(request, attribute); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
             case WithdrawBridge bridge: services.Bridges.Withdraw(request, bridge); break;
             case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;
@@ -187,6 +188,14 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     {
         context.Journal.Put(key, record);
         context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    private void Publish(long request, DescribeAttribute attribute)
+    {
+        AttributesRecord own = context.Journal.Value(RecordKey.Attributes) is { } stored
+            ? AttributesRecord.Decode(stored)
+            : AttributesRecord.None;
+        Publish(request, RecordKey.Attributes, own.With(attribute.Name, attribute.Value).Encode());
     }
 
     private void Report(long request, ReportNetworkUses report)

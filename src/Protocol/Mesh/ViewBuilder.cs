@@ -53,6 +53,7 @@ internal sealed class ViewBuilder
                     Taken = _context.Table.Taken,
                     Ingress = _context.Table.Ingress,
                     Bridges = _context.Table.Bridges,
+                    Attributes = _context.Table.Attributes,
                     Tunnels = _context.Table.Tunnels,
                     Paths = _context.Table.Paths,
                     Encryption = _context.Table.Encryption,

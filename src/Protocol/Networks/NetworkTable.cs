@@ -75,6 +75,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>> Bridges { get; private set; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<ExportedBridge>>.Empty;
 
+    public ImmutableSortedDictionary<NodeId, AttributesRecord> Attributes { get; private set; } =
+        ImmutableSortedDictionary<NodeId, AttributesRecord>.Empty;
+
     /// <summary>Each host's tunnel record for encrypted networks.</summary>
     public ImmutableSortedDictionary<NodeId, TunnelRecord> Tunnels { get; private set; } = ImmutableSortedDictionary<NodeId, TunnelRecord>.Empty;
 
@@ -192,6 +195,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     {
         Disputes += change.Key.Kind is RecordKind.Endpoint or RecordKind.NetworkUse or RecordKind.Listening ? 0UL : 1;
         HasChangedPublishedHost |= change.Key.Kind is RecordKind.Node or RecordKind.Tunnel or RecordKind.Paths or RecordKind.Ingress or RecordKind.Bridges or RecordKind.Encryption
+            or RecordKind.Attributes
             && _publishedNodes.ContainsKey(change.Owner);
         switch (change.Key.Kind)
         {
@@ -210,6 +214,12 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 break;
             case RecordKind.Bridges:
                 Bridges = change.New is null ? Bridges.Remove(change.Owner) : Bridges.SetItem(change.Owner, BridgesRecord.Decode(change.New).Bridges);
+                Revision++;
+                break;
+            case RecordKind.Attributes:
+                Attributes = change.New is null
+                    ? Attributes.Remove(change.Owner)
+                    : Attributes.SetItem(change.Owner, AttributesRecord.Decode(change.New));
                 Revision++;
                 break;
             case RecordKind.Tunnel:
