@@ -5,4 +5,21 @@ namespace MeshNet.Actors;
 /// <param name="Driver">Answers <see cref="PrepareLink"/>, <see cref="AttachLink"/>, <see cref="RemoveLink"/>.</param>
 /// <param name="Names">Answers <see cref="ServeSandbox"/>, <see cref="ReleaseSandbox"/>.</param>
 /// <param name="Gateway">Answers <see cref="ConnectGatewayBridge"/>, <see cref="DisconnectGatewayBridge"/>.</param>
-public sealed record MeshActors(IActorRef Mesh, IActorRef Driver, IActorRef Names, IActorRef Gateway);
+public sealed record MeshActors(IActorRef Mesh, IActorRef Driver, IActorRef Names, IActorRef Gateway)
+{
+    /// <summary>The features' actors that answer <see cref="ContainerJoining"/>.</summary>
+    public ImmutableArray<IActorRef> JoinHooks { get; init; } = [];
+}
+
+/// <summary>
+/// To a feature, before a container that joins a network gets its gateway; for one that is attached by label, also
+/// afterwards. Reply: <see cref="Acknowledged"/>, or <see cref="Refused"/> to fail the join.
+/// </summary>
+/// <param name="View">A view that has the endpoint.</param>
+/// <param name="SandboxPath">The file that is, or will be, the container's network namespace.</param>
+/// <param name="Labels">Null if Docker did not name the container in time.</param>
+public sealed record ContainerJoining(
+    MeshView View,
+    ImmutableArray<EndpointId> Endpoints,
+    string SandboxPath,
+    ImmutableSortedDictionary<string, string>? Labels);

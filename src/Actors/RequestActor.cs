@@ -59,6 +59,20 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
         });
     }
 
+    /// <summary>Continues once every one of the <see cref="MeshActors.JoinHooks"/> has agreed.</summary>
+    protected void AskJoinHooks(MeshActors mesh, Func<MeshView, ContainerJoining> question, Action then)
+    {
+        if (mesh.JoinHooks.IsEmpty)
+        {
+            then();
+            return;
+        }
+
+        MeshActors rest = mesh with { JoinHooks = mesh.JoinHooks.RemoveAt(0) };
+        Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
+            Ask<Acknowledged>(mesh.JoinHooks[0], question(view), _ => AskJoinHooks(rest, question, then)));
+    }
+
     protected void Finish() => Context.Stop(Self);
 
     protected override bool AroundReceive(Receive receive, object message) =>

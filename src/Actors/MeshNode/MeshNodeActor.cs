@@ -38,6 +38,10 @@ public sealed class MeshNodeActor : MatchingActor
         foreach (FeatureActor feature in adapters.Features)
         {
             parts = parts with { Features = parts.Features.Add(feature.Key, Context.ActorOf(feature.Props(setup, parts), feature.Name)) };
+            if (feature.IsJoinHook)
+            {
+                parts = parts with { JoinHooks = parts.JoinHooks.Add(parts.Features[feature.Key]) };
+            }
         }
 
         Receive<GetMeshNodeParts>(_ => Sender.Tell(parts));
@@ -55,7 +59,10 @@ public sealed record MeshNodeParts(IActorRef Mesh, IActorRef Transport, IActorRe
 {
     public ImmutableDictionary<Type, IActorRef> Features { get; init; } = [];
 
-    public MeshActors Actors => new(Mesh, Of<DriverActor>(), Of<DnsActor>(), Of<GatewayBridgeActor>());
+    public ImmutableArray<IActorRef> JoinHooks { get; init; } = [];
+
+    public MeshActors Actors =>
+        new(Mesh, Of<DriverActor>(), Of<DnsActor>(), Of<GatewayBridgeActor>()) { JoinHooks = JoinHooks };
 
     /// <summary>The actor of a feature.</summary>
     public IActorRef Of<TActor>()

@@ -14,6 +14,9 @@ public sealed record MeshNodeAdapters(IDurableStore Store, IPacketNetwork Networ
 /// <param name="Props">Gets the actors that were started before it.</param>
 public sealed record FeatureActor(Type Key, string Name, Func<MeshNodeSetup, MeshNodeParts, Props> Props)
 {
+    /// <summary>The actor answers <see cref="ContainerJoining"/>. It must start before the Docker actor.</summary>
+    public bool IsJoinHook { get; init; }
+
     public static FeatureActor Of<TActor>(string name, Func<MeshNodeSetup, MeshNodeParts, TActor> make)
         where TActor : ActorBase => new(typeof(TActor), name, (setup, parts) => PropsFactory.Create(() => make(setup, parts)));
 }

@@ -61,7 +61,10 @@ internal sealed class JoinRequestActor(
     }
 
     private void Join(Action<string> otherwise) => Ask<EndpointBound>(
-        mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id) { IsNameGenerated = _container.IsNameGenerated }, Prepare, otherwise);
+        mesh.Mesh, new JoinEndpoint(join.Endpoint, _container.Name, _container.Id) { IsNameGenerated = _container.IsNameGenerated }, Announce, otherwise);
+
+    private void Announce(EndpointBound created) => AskJoinHooks(
+        mesh, view => new(view, [created.Endpoint], join.SandboxPath, _container.Labels), () => Prepare(created));
 
     /// <summary>
     /// The name may belong to a stale local endpoint, whose container stopped while the plugin was down. Docker lists all of its endpoints, so an unlisted one is deleted
@@ -200,13 +203,15 @@ internal sealed class JoinRequestActor(
             return ContainerFound.None with { Failure = "Docker does not list it" };
         }
 
-        EngineContainer? container = attachment.ContainerId.Length == 0 || ComposeNames.MayBeGenerated(attachment.ContainerName)
+        bool needsLabels = !mesh.JoinHooks.IsEmpty || ComposeNames.MayBeGenerated(attachment.ContainerName);
+        EngineContainer? container = attachment.ContainerId.Length == 0 || needsLabels
             ? await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None)
             : null;
         string id = attachment.ContainerId.Length != 0 ? attachment.ContainerId : container?.Id ?? "";
         return new(attachment.ContainerName, id, [.. network!.Attachments.Select(listed => EndpointId.Parse(listed.EndpointId))])
         {
             IsNameGenerated = EndpointNames.IsGenerated(attachment.ContainerName, container?.Labels ?? ImmutableSortedDictionary<string, string>.Empty),
+            Labels = container?.Labels,
             Unpublished = network.Internal && await CannotPublishAsync(id) ? network.Name : null,
         };
     }
@@ -225,6 +230,8 @@ internal sealed class JoinRequestActor(
         public static readonly ContainerFound None = new("", "", []);
 
         public string Failure { get; init; } = "";
+
+        public ImmutableSortedDictionary<string, string>? Labels { get; init; }
 
         public bool IsNameGenerated { get; init; }
 

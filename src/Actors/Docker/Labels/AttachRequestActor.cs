@@ -176,7 +176,7 @@ internal sealed class AttachRequestActor(
         _processId = processId;
         if (index == _created.Count)
         {
-            Connect(() => Serve(0));
+            Announce(() => Connect(() => Announce(() => Serve(0))));
             return;
         }
 
@@ -226,6 +226,11 @@ internal sealed class AttachRequestActor(
 
     private void Connect(EndpointId endpoint, ImmutableArray<PublishedPort> ports, Action then, Action<string> otherwise) => Ask<Acknowledged>(
         mesh.Gateway, new ConnectGatewayBridge(endpoint, _container.Id, _processId, ports), _ => then(), otherwise);
+
+    private void Announce(Action then) => AskJoinHooks(
+        mesh,
+        view => new(view, [.. _created.Select(one => one.Endpoint)], $"/proc/{_processId}/ns/net", Request.Labels),
+        then);
 
     private bool IsInternal(NetworkId network) => _view!.Networks.TryGetValue(network, out NetworkView? known) && known.Record.Internal;
 
