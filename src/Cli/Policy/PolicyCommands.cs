@@ -52,19 +52,37 @@ public static class PolicyCommands
 
     private static void Print(TextWriter output, PolicyRow[] rows)
     {
-        Table.Print(
-            output,
-            ["NETWORK", "CONTAINER", "ALLOWS", "DENIED IN THE LAST HOUR"],
-            rows.Select(row => new[]
-            {
-                row.Network,
-                row.Container,
-                row.LetsIn.IsEmpty ? "nothing" : string.Join(", ", row.LetsIn),
-                string.Join(", ", row.Refused.Select(refused => $"{refused.What} from {refused.From} ({refused.Packets})")),
-            }));
+        PolicyRow[] inbound = [.. rows.Where(row => row.LetsOut is null)];
+        PolicyRow[] outbound = [.. rows.Where(row => row.LetsOut is not null)];
+        if (inbound.Length > 0 || outbound.Length == 0)
+        {
+            PrintTable(output, "ALLOWS", inbound);
+        }
+
+        if (outbound.Length > 0)
+        {
+            output.Write(inbound.Length > 0 ? output.NewLine : "");
+            PrintTable(output, "MAY CONNECT TO", outbound);
+        }
+
         if (rows.Any(row => row.DryRun))
         {
             output.WriteLine("This is a dry run (meshnet.driver.policy): denied packets are counted but not dropped.");
         }
     }
+
+    private static void PrintTable(TextWriter output, string rules, PolicyRow[] rows) => Table.Print(
+        output,
+        ["NETWORK", "CONTAINER", rules, "DENIED IN THE LAST HOUR"],
+        rows.Select(row => new[]
+        {
+            row.Network,
+            row.Container,
+            row.LetsOut ?? (row.LetsIn.IsEmpty ? "nothing" : string.Join(", ", row.LetsIn)),
+            string.Join(", ", row.Refused.Select(Describe)),
+        }));
+
+    private static string Describe(RefusedRow refused) => refused.To is null
+        ? $"{refused.What} from {refused.From} ({refused.Packets})"
+        : $"{refused.What} to {refused.To} ({refused.Packets})";
 }

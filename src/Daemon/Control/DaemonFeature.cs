@@ -24,6 +24,8 @@ public abstract record DaemonFeature
 
     public IFeatureTrace? Trace { get; init; }
 
+    public IFeaturePolicy? Policy { get; init; }
+
     public static IFeatureTrace[] TracesOf(IEnumerable<DaemonFeature> features) =>
         [.. features.Select(feature => feature.Trace).OfType<IFeatureTrace>()];
 }

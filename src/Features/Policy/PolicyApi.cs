@@ -18,10 +18,11 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
 
     private readonly SharedAnswers<RefusalReport> _refusals = new(TimeToLive);
 
+    private IEnumerable<IFeaturePolicy> Parts => control.Features.Select(one => one.Policy).OfType<IFeaturePolicy>();
+
     public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing)
     {
-        JsonRoutes.Get(writing, "/meshnet/policy", ModelJson.Default.PolicyRowArray, context =>
-                control.Service<IMeshPolicy>().PolicyAsync(context.RequestAborted))
+        JsonRoutes.Get(writing, "/meshnet/policy", ModelJson.Default.PolicyRowArray, ListAsync)
             .Describe("Lists this host's containers that have a policy, and the packets denied");
         JsonRoutes.Get(writing, "/meshnet/policy/{from}/{to}", ModelJson.Default.PolicyAnswer, ExplainAsync, "port")
             .Describe(
@@ -37,18 +38,37 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
 
     public void Dispose() => _refusals.Dispose();
 
-    private async Task<PolicyAnswer> ExplainAsync(HttpContext context) => PolicyQuestion.Answer(
-        await control.ViewAsync(context.RequestAborted).ConfigureAwait(false),
-        JsonRoutes.Value(context, "from"),
-        JsonRoutes.Value(context, "to"),
-        context.Request.Query["port"].ToString());
+    private async Task<PolicyRow[]> ListAsync(HttpContext context)
+    {
+        IEnumerable<Task<PolicyRow[]>> lists = Parts.Select(part => part.ListAsync(control, context.RequestAborted))
+            .Prepend(control.Service<IMeshPolicy>().PolicyAsync(context.RequestAborted));
+        return [.. (await Task.WhenAll(lists).ConfigureAwait(false)).SelectMany(rows => rows)];
+    }
+
+    private async Task<PolicyAnswer> ExplainAsync(HttpContext context)
+    {
+        string from = JsonRoutes.Value(context, "from");
+        string to = JsonRoutes.Value(context, "to");
+        string port = context.Request.Query["port"].ToString();
+        CancellationToken cancellation = context.RequestAborted;
+        foreach (IFeaturePolicy part in Parts)
+        {
+            if (await part.ExplainAsync(control, from, to, port, cancellation).ConfigureAwait(false) is { } answer)
+            {
+                return answer;
+            }
+        }
+
+        return PolicyQuestion.Answer(await control.ViewAsync(cancellation).ConfigureAwait(false), from, to, port);
+    }
 
     private async Task<RefusalReport> RefusalsAsync(CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
         MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
         NodeId[] owners = [.. view.Networks.Values.SelectMany(WithPolicy).Select(endpoint => endpoint.Owner)];
-        HostResult[] results = await Task.WhenAll(owners.Distinct().Where(owner => members.Members.GetValueOrDefault(owner) is { Status: not MemberStatus.Left })
+        IEnumerable<NodeId> asked = owners.Union(Parts.SelectMany(part => part.HostsIn(view)));
+        HostResult[] results = await Task.WhenAll(asked.Where(owner => members.Members.GetValueOrDefault(owner) is { Status: not MemberStatus.Left })
             .Select(owner => control.Hosts.AskAsync(owner.ToString(), HostQuestion.Get("/meshnet/policy"), HostAnswers.Timeout, cancellation))).ConfigureAwait(false);
         (string Host, PolicyRow[]? Rows)[] hosts =
             [.. results.Select(result => (result.Host.Name, HostAnswers.Read(result, ModelJson.Default.PolicyRowArray).Answer)).OrderBy(
@@ -59,10 +79,12 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
                from row in host.Rows ?? []
                from refused in row.Refused
                orderby refused.Packets descending
-               select new RefusalRow(host.Host, row.Network, refused.From, row.Container, refused.What, refused.Packets, row.DryRun),
+               let to = refused.To ?? row.Container
+               select new RefusalRow(host.Host, row.Network, refused.From, to, refused.What, refused.Packets, row.DryRun),
         ];
         ImmutableArray<string> silent = [.. hosts.Where(host => host.Rows is null).Select(host => host.Host)];
-        return new(owners.Length, [.. refusals.Take(RefusalsMax)], Math.Max(0, refusals.Length - RefusalsMax), silent);
+        int policies = owners.Length + hosts.Sum(host => host.Rows?.Count(row => row.LetsOut is not null) ?? 0);
+        return new(policies, [.. refusals.Take(RefusalsMax)], Math.Max(0, refusals.Length - RefusalsMax), silent);
     }
 
     private static IEnumerable<EndpointView> WithPolicy(NetworkView network)

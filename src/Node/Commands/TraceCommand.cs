@@ -115,6 +115,8 @@ public static class TraceCommand
 
     private sealed class Hosts(DaemonClient daemon, CancellationToken cancellation) : ITraceHosts
     {
+        public bool IsPrivileged => true;
+
         public async Task<(T? Answer, string Error)> AskAsync<T>(TraceEnd at, string route, JsonTypeInfo<T> type)
             where T : class
         {

@@ -1,0 +1,18 @@
+using MeshNet.Contracts;
+using MeshNet.Messages;
+
+namespace MeshNet.Daemon.Control;
+
+/// <summary>A feature's part of <c>meshnet policy</c>, and of the refusals on the web page.</summary>
+public interface IFeaturePolicy
+{
+    /// <summary>The hosts that have rows to list.</summary>
+    IEnumerable<NodeId> HostsIn(MeshView view);
+
+    /// <summary>Lists this host's containers to which the feature applies rules.</summary>
+    Task<PolicyRow[]> ListAsync(IMeshControl control, CancellationToken cancellation);
+
+    /// <returns>Null if the destination is not of this feature's kind.</returns>
+    Task<PolicyAnswer?> ExplainAsync(
+        IMeshControl control, string from, string destination, string port, CancellationToken cancellation);
+}
