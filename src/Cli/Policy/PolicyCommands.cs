@@ -25,7 +25,7 @@ public static class PolicyCommands
     private static Command Explaining(CliContext context)
     {
         Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another container on the same network" };
+        Argument<string> to = new("TO") { Description = "Another container on its network, or an outside address" };
         Argument<string> port = new("PORT") { Description = "The destination port, such as 5432 or 53/udp" };
         Command command = new("explain", "Say whether one container may connect to another, and why; exit code 1 if not") { from, to, port, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>

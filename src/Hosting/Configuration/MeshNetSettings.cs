@@ -64,6 +64,9 @@ public sealed record MeshNetSettings
 
     public IngressLimits Ingress { get; init; } = IngressLimits.None;
 
+    /// <summary>The destinations for which this host is an exit host.</summary>
+    public EgressList ExitFor { get; init; } = EgressList.None;
+
     public required DnsSettings Dns { get; init; }
 
     public required GatewayBridgeSettings GatewayBridge { get; init; }

@@ -106,6 +106,7 @@ public static class SettingsLoader
             ClearText = ExposureSections.ReadClearText(overlay),
             Ingress = ExposureSections.ReadIngress(root.Section("ingress")),
             Dns = AdapterSections.ReadDns(root.Section("dns")),
+            ExitFor = ReadExitFor(root.Section("egress")),
             GatewayBridge = AdapterSections.ReadGatewayBridge(root.Section("egress"), mesh.AutomaticPool),
             Management = AdapterSections.ReadManagement(root.Section("management"), gossipPort),
             DockerApi = AdapterSections.ReadDockerApi(root),
@@ -139,6 +140,13 @@ public static class SettingsLoader
             ? listen
             : throw root.RefuseBeside("listen-address", "an address of the same family as", "advertise");
     }
+
+    private static EgressList ReadExitFor(SettingsReader section) =>
+        EgressList.ParseOffer(string.Join(',', section.Texts("exit-for"))) switch
+        {
+            { Error: { } error } => throw section.Refuse("exit-for", $"a list of destinations, but {error}"),
+            EgressList list => list,
+        };
 }
 
 /// <summary>The settings, and the source text of each by path.</summary>

@@ -7,6 +7,9 @@ namespace MeshNet.Messages;
 /// </summary>
 public static class HookPriority
 {
+    /// <summary>A packet for an exit host gets its destination back before it could be taken for a reply.</summary>
+    public const string ExitRestore = "-451";
+
     /// <summary>A reply gets its true destination back before any other chain sees it.</summary>
     public const string TransitRestore = "-450";
 
@@ -24,6 +27,12 @@ public static class HookPriority
 
     /// <summary>An ingress link is filtered as soon as conntrack knows the direction.</summary>
     public const string IngressLink = "-199";
+
+    /// <summary>An egress list is applied once conntrack knows the direction, and before any DNAT.</summary>
+    public const string EgressList = "-198";
+
+    /// <summary>A DNAT to the packet's own destination keeps local ports from taking an exit host's traffic.</summary>
+    public const string KeepDestination = "-190";
 
     /// <summary>DNS queries are translated before Docker's own resolver rules.</summary>
     public const string DnsRedirect = "-110";
@@ -73,6 +82,9 @@ public static class HookPriority
     /// <summary>A routed network's replies follow those of ingress.</summary>
     public const string RoutedReplies = "401";
 
+    /// <summary>Packets are routed to and from exit hosts after the marks of any VPN.</summary>
+    public const string ExitRouting = "402";
+
     /// <summary>A container remembers only the UDP clients that its firewall admits.</summary>
     public const string IngressUdpClients = "450";
 }
@@ -97,6 +109,15 @@ public static class FirewallMark
 
     /// <summary>A connection to a routed network has its entry host's transit address as its conntrack mark.</summary>
     public const string IsTransitConnection = "ct mark & 0xf8000000 == 0xf0000000";
+
+    /// <summary>On an exit host: the conntrack mark of a connection that it forwards for another host.</summary>
+    public const string ServedByExit = "0xf8000000";
+
+    /// <summary>On the container's host, that mark ends in the exit host's conntrack zone.</summary>
+    public const string IsExitConnection = "ct mark & 0xffff0000 == 0xf8000000";
+
+    /// <summary>The top byte of a packet's priority while that carries an egress list's verdict.</summary>
+    public const uint EgressPriority = 0x6d00_0000;
 
     /// <summary>In a container: a DNS query that MeshNet forwards, which must not be redirected back to it.</summary>
     public const int ForwardedQuery = 53;

@@ -72,7 +72,16 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
         "names", "meshnet.names", OneOf("unique", "shared"), "unique or shared",
         "`shared` lets containers on different hosts have the same name. With `unique`, the default, only names that Docker or Compose generates may repeat.");
 
-    public static readonly ImmutableArray<DriverOption> All = [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names];
+    public static readonly DriverOption Egress = new(
+        "egress",
+        EgressList.Label,
+        text => EgressList.Parse(text).Error is null ? text : null,
+        EgressList.Expected,
+        "Where containers may connect outside their networks: `none`, or a list such as "
+            + "`internet tcp/443, 192.168.1.0/24@home`. Default: anywhere.");
+
+    public static readonly ImmutableArray<DriverOption> All =
+        [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names, Egress];
 
     public static DriverOption? Find(string name) => All.FirstOrDefault(option => name == option.Name || name == option.LongName);
 

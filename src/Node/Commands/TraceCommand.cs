@@ -22,7 +22,7 @@ public static class TraceCommand
         Argument<string?> to = new("TO")
         {
             Description = "A container, service or virtual IP on the same network, perhaps with a port as in db:5432 "
-                + "or dns:53/udp; or an ingress port as HOST:PORT",
+                + "or dns:53/udp; an ingress port as HOST:PORT; or an outside ADDRESS:PORT",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Command command = new("trace", "Trace a connection and name its first fault; exit code 1 if there is one")

@@ -5,6 +5,7 @@ using MeshNet.Features.Clients;
 using MeshNet.Features.Dns;
 using MeshNet.Features.Docker;
 using MeshNet.Features.Driver;
+using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Features.HostSubnets;
@@ -25,6 +26,7 @@ public static class FeatureList
         GatewayFeature.Egress,
         DnsFeature.Names,
         HostSubnetsFeature.Routes,
+        EgressFeature.Lists,
         DockerFeature.Events,
         TransitFeature.Links,
         PolicyFeature.Reports,

@@ -31,18 +31,25 @@ internal sealed class IngressFlows : IDisposable
     {
         string inside = await host.NetworkNamespaceOf(container);
         IPEndPoint target = new(IPAddress.Parse(entry.Address), port);
+        IngressFlows flows = await Open(lab.OutsideNamespace, inside, target);
+        Assert.Equal(flows._tcpClient.LocalEndPoint, flows._tcpServer.RemoteEndPoint);
+        return flows;
+    }
+
+    /// <summary>Opens the flows between any two network namespaces, given by their files.</summary>
+    public static async Task<IngressFlows> Open(string client, string server, IPEndPoint target)
+    {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
-        using Socket listener = await NamespaceSocket.OpenTcp(inside);
-        listener.Bind(new IPEndPoint(IPAddress.Any, port));
+        using Socket listener = await NamespaceSocket.OpenTcp(server);
+        listener.Bind(new IPEndPoint(IPAddress.Any, target.Port));
         listener.Listen();
-        Socket udpServer = await NamespaceSocket.OpenUdp(inside);
-        udpServer.Bind(new IPEndPoint(IPAddress.Any, port));
-        Socket udpClient = await NamespaceSocket.OpenUdp(lab.OutsideNamespace);
+        Socket udpServer = await NamespaceSocket.OpenUdp(server);
+        udpServer.Bind(new IPEndPoint(IPAddress.Any, target.Port));
+        Socket udpClient = await NamespaceSocket.OpenUdp(client);
         await udpClient.ConnectAsync(target, limit.Token);
-        Socket tcpClient = await NamespaceSocket.OpenTcp(lab.OutsideNamespace);
+        Socket tcpClient = await NamespaceSocket.OpenTcp(client);
         await tcpClient.ConnectAsync(target, limit.Token);
         IngressFlows flows = new(tcpClient, await listener.AcceptAsync(limit.Token), udpClient, udpServer);
-        Assert.Equal(tcpClient.LocalEndPoint, flows._tcpServer.RemoteEndPoint);
         await flows.Carry();
         return flows;
     }
@@ -81,9 +88,11 @@ internal sealed class IngressFlows : IDisposable
         byte[] buffer = new byte[8000];
         try
         {
-            await _udpClient.SendAsync(new byte[1], limit.Token);
-            EndPoint client = _udpClient.LocalEndPoint!;
-            Assert.Equal(client, (await _udpServer.ReceiveFromAsync(buffer, client, limit.Token)).RemoteEndPoint);
+            bool isMasqueraded = !_tcpClient.LocalEndPoint!.Equals(_tcpServer.RemoteEndPoint);
+            await _udpClient.SendAsync(new byte[isMasqueraded ? size : 1], limit.Token);
+            EndPoint own = _udpClient.LocalEndPoint!;
+            EndPoint client = (await _udpServer.ReceiveFromAsync(buffer, own, limit.Token)).RemoteEndPoint;
+            Assert.True(isMasqueraded || own.Equals(client), $"the server sees {client} instead of {own}");
             await _udpServer.SendToAsync(new byte[size], client, limit.Token);
             return await _udpClient.ReceiveAsync(buffer, limit.Token);
         }

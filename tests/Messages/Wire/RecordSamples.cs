@@ -65,6 +65,10 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 Findings = [new(new("tcp", 80, 80), "c0ffee", IngressVerdict.Idle, "does not listen")],
             }.Encode(),
             bytes => IngressRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Attributes,
+            AttributesRecord.None.With("name", "value").Encode(),
+            bytes => AttributesRecord.Decode(bytes).Encode()),
         new(RecordKind.Bridges, new BridgesRecord([new("docker0", new Block(0xAC1E0100, 24))]).Encode(), bytes => BridgesRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Tunnel,

@@ -1,20 +1,24 @@
+using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
+using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
 using MeshNet.Features.Ingress;
 using MeshNet.Features.Policy;
 using MeshNet.Node.Wiring;
+using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Api;
 
 /// <summary>A daemon whose members are the test's.</summary>
 internal sealed class FakeControl
-    : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures
+    : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
+        IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
 
@@ -105,6 +109,9 @@ internal sealed class FakeControl
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
 
     public IReadOnlyList<DaemonFeature> Features => FeatureList.All;
+
+    public Task<EgressStatus> EgressAsync(CancellationToken cancellation) =>
+        Task.FromResult(new EgressStatus([], [], EgressSite.Empty, IsDryRun: false));
 
     public T Service<T>() => (T)(object)this;
 

@@ -6,6 +6,7 @@ using MeshNet.Actors.Clients;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Egress;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
@@ -29,6 +30,7 @@ using MeshNet.Hosting.Underlay;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Wiring;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
 
@@ -302,6 +304,7 @@ internal sealed class NodeScript
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),
         GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
+        GetEgressStatus => new EgressStatus([], [], EgressSite.Empty, IsDryRun: false),
         GetClientsStatus => new ClientsStatus(null, ImmutableSortedDictionary<string, ClientTraffic>.Empty, []),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),

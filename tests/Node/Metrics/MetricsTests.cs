@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MeshNet.Actors.Clients;
+using MeshNet.Actors.Egress;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Daemon.Api;
@@ -10,6 +11,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Node.Tests.Reference;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Tests.Metrics;
@@ -148,6 +150,11 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };
+        _world.Node.Answers[typeof(GetEgressStatus)] = () => new EgressStatus(
+            [new("web", "demo", [], EgressList.None, "its label", [], [new(7, "veth", IsIngress: false)])],
+            [new(7, IPAddress.Parse("192.168.1.1"), "tcp/80", 3)],
+            EgressSite.Empty,
+            IsDryRun: false);
         _world.Node.Answers[typeof(GetClientsStatus)] = () => new ClientsStatus(
             null,
             ImmutableSortedDictionary<string, ClientTraffic>.Empty.Add("laptop", new(new([.. new byte[WireGuardKey.Length]]), DateTimeOffset.UnixEpoch.AddDays(1), 1, 2)),

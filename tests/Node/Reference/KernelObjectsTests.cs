@@ -33,7 +33,7 @@ public sealed class KernelObjectsTests
         ];
 
         Assert.NotEmpty(tables);
-        Assert.Empty(tables.Except(FeatureList.Kernel.Select(declared => declared.Name)));
+        Assert.Empty(tables.Except(FeatureList.Kernel.Select(declared => declared.Name.TrimEnd('*'))));
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Egress;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.HostSubnets;
@@ -71,6 +72,10 @@ internal sealed class Host
     public OverlayKernel Kernel { get; } = new();
 
     public SimulatedIngress Ingress { get; private set; } = new();
+
+    public SimulatedEgress Egress { get; private set; } = new();
+
+    public EgressList ExitFor { get; set; } = EgressList.None;
 
     public SimulatedRouting Routing { get; private set; } = new();
 
@@ -191,6 +196,7 @@ internal sealed class Host
         Engine.Crash();
         Kernel.Crash();
         Ingress = new();
+        Egress = new();
         Routing = new();
         Network.Tunnel.Remove();
         _sandboxes.Clear();
@@ -342,6 +348,7 @@ internal sealed class Host
             new MeshNodeAdapters(Disk, Network,
             [
                 DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
+                EgressActor.Feature(Egress.Over(Engine), engine, engine, new(ExitFor, IsDryRun: false)),
                 DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, engine, IngressLimits),
                 FeatureActor.Of("transit", (_, parts) => new TransitActor(Routing, parts.Mesh)),
                 FeatureActor.Of("bridges", (_, parts) => new BridgesActor(Routing, parts.Mesh)), PathsActor.Feature(Network.Tunnel, Network.Tunnel),

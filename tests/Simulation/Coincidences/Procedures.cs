@@ -18,6 +18,8 @@ internal static class Procedures
         new("key-rotate", Rotate),
         new("open", PrintToken, NetworkCreate, ClientAdd, Expose, BridgeExport, IngressRun),
         new("close", TokenRevoke, ReplaceSecret, NetworkRemove, ClientRemove, Unexpose, BridgeWithdraw, IngressStop),
+        new("egress", EgressCommands.ExitOn, EgressCommands.EgressNetwork, EgressCommands.EgressRun),
+        new("egress-off", EgressCommands.ExitOff),
         new("upgrade", TokenUpgrade, Encrypt) { IsLegacyMesh = true, ChangesPaths = true },
         new("settings", IngressOff, RelayOff, EncryptAllPaths, RotateTunnel) { ChangesPaths = true },
     ];

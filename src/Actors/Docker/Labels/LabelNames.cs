@@ -23,13 +23,16 @@ public static class LabelNames
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
         (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
             + "forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
+        (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, and through "
+            + "which exit hosts. It replaces the networks' option `egress`."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
     public static bool IsForJoining(string label) => IsOurs(label) && label is not (
-        EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel);
+        EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel
+        or EgressList.Label);
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);
 

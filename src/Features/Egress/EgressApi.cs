@@ -1,0 +1,76 @@
+using MeshNet.Actors.Egress;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Daemon.Http;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Messages;
+using MeshNet.Protocol.Egress;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace MeshNet.Features.Egress;
+
+/// <summary>Only a container's own host knows its label, so other hosts ask it through this route.</summary>
+internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
+{
+    public static string RouteOf(string endpoint, string address, string port) =>
+        $"egress/{endpoint}/{Uri.EscapeDataString(address)}?port={Uri.EscapeDataString(port)}";
+
+    /// <returns>Null unless the text is an address outside of the mesh's networks.</returns>
+    public static IPAddress? FindOutside(MeshView view, string text) =>
+        AddressText.Address(text) is { IsIPv4MappedToIPv6: false } address
+        && !view.Networks.Values.Any(network => !network.IsIpamOnly && network.Record.HolderOf(address) is not null)
+            ? address
+            : null;
+
+    /// <summary>The networks of an endpoint's container.</summary>
+    public static NetworkRecord[] NetworksOf(MeshView view, EndpointView endpoint) =>
+    [
+        .. from network in view.Networks.Values
+           where network.Endpoints.Values.Any(one => one.Owner == endpoint.Owner && one.Title == endpoint.Title)
+           select network.Record,
+    ];
+
+    /// <exception cref="ControlException">The text is not one port.</exception>
+    public static PortRange ParsePort(string text) => PortRange.ParseLabel(text) is { Count: 1 } port
+        ? port
+        : throw ControlException.BadRequest($"'{text}' is not a port: write it like 443 or 53/udp");
+
+    public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing) =>
+        JsonRoutes.Get(writing, "/meshnet/egress/{from}/{to}", ModelJson.Default.PolicyAnswer, AnswerAsync, "port")
+            .Describe(
+                "Says whether a container of this host may connect to an outside address, and why",
+                RouteParameter.From,
+                new("to", "An address outside of the mesh's networks", "203.0.113.10"),
+                new("port", "The destination port", "443") { IsRequired = true });
+
+    /// <exception cref="ControlException">An argument is invalid, or the container is on another host.</exception>
+    public async Task<PolicyAnswer> ExplainAsync(string from, string to, string port, CancellationToken cancellation)
+    {
+        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        PortRange wanted = ParsePort(port);
+        IPAddress address = FindOutside(view, to)
+            ?? throw ControlException.BadRequest($"'{to}' is not an address outside of the mesh's networks");
+        EndpointView endpoint = TraceSearch.FindOne(view, from);
+        if (endpoint.Owner != view.Self || !endpoint.IsContainer)
+        {
+            throw ControlException.NotFound($"'{from}' is not a container of this host: see 'meshnet endpoint ls'");
+        }
+
+        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
+        EgressContainer? container = status.Containers.FirstOrDefault(one => one.Endpoints.Contains(endpoint.Id));
+        NetworkRecord[] networks = NetworksOf(view, endpoint);
+        (bool isAllowed, string reason) = networks.All(network => network.Internal)
+            ? (false, "its networks in the mesh are internal")
+            : container?.Explain(address, wanted, status.Site) ?? (true, "it has no egress list");
+        string note = status.IsDryRun && !isAllowed ? " (this host's lists are in a dry run)" : "";
+        string place = $"{wanted.Protocol}/{wanted.Numbers}";
+        return new(networks[0].Name, endpoint.Title, $"{address}", place, isAllowed, reason + note);
+    }
+
+    private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(
+        JsonRoutes.Value(context, "from"),
+        JsonRoutes.Value(context, "to"),
+        context.Request.Query["port"].ToString(),
+        context.RequestAborted);
+}

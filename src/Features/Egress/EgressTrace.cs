@@ -1,0 +1,73 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Messages;
+using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Features.Egress;
+
+/// <summary>Traces a connection from a container to an address outside of the mesh's networks.</summary>
+internal sealed class EgressTrace : IFeatureTrace
+{
+    public string Name => "egress";
+
+    public bool TryFindAddress(MeshView view, string destination, PortRange port, out IPAddress? address)
+    {
+        address = EgressApi.FindOutside(view, destination);
+        return address is not null;
+    }
+
+    public TraceEnds? FindEnds(MeshView view, string from, TraceTarget target)
+    {
+        if (from == TraceTarget.ThisHost
+            || target.Port is not { } port
+            || EgressApi.FindOutside(view, target.Name) is not { } address
+            || IsIngress(view, address, port))
+        {
+            return null;
+        }
+
+        EndpointView endpoint = TraceSearch.FindOne(view, from);
+        TraceEnd start = TracePair.Show(view, endpoint);
+        TraceEnd end = start with { Endpoint = $"{address}", Name = $"{address}" };
+        return new(EgressApi.NetworksOf(view, endpoint)[0].Name, start, end) { Port = $"{port}", Feature = Name };
+    }
+
+    public async Task<TraceReport> FollowAsync(TraceEnds ends, ITraceHosts hosts)
+    {
+        TraceEnd from = ends.From;
+        string route = EgressApi.RouteOf(from.Endpoint, ends.To.Endpoint, ends.Port!);
+        (PolicyAnswer? answer, string error) =
+            await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer).ConfigureAwait(false);
+        Problem? fault = answer switch
+        {
+            null => TraceProblems.HostSilent.Raise(from.Node, ("", from.Node, error)),
+            { Allowed: true } => null,
+            _ => EgressProblems.Denied.Raise(from.Name, (from.Name, $"{answer.To} on {answer.Port}", answer.Reason)),
+        };
+        TraceStep list = TraceStep.Of(from.Node, $"egress list of {from.Name}", answer?.Reason ?? "", fault);
+        if (fault is not null)
+        {
+            return TraceRun.Report(ends, [list], [], null);
+        }
+
+        // Otherwise any reader of the web page could scan the ports of a LAN.
+        if (!hosts.IsPrivileged)
+        {
+            return TraceRun.Report(ends, [list], [], "only 'meshnet trace' connects to an outside address");
+        }
+
+        (TraceConnection? attempt, string silence) =
+            await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port).ConfigureAwait(false);
+        ConnectionCheck check = ConnectionCheck.Of(from, ends.To, ends.Port!, attempt, silence);
+        return TraceRun.Report(ends, [list, check.Step], [], check.Unverified);
+    }
+
+    private static bool IsIngress(MeshView view, IPAddress address, PortRange port)
+    {
+        IngressServices services = new();
+        services.Follow(view);
+        return view.Nodes.Values.Any(host => host.Vtep.Equals(address))
+            && services.All.Any(service => service.Ports.Contains(port));
+    }
+}

@@ -1,0 +1,142 @@
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Names;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Linux.Egress;
+
+/// <summary>Applies an <see cref="EgressPlan"/> to the host's namespace.</summary>
+public sealed class EgressHost(GatewayHost host)
+{
+    private readonly LinkFilters _links = new(host.Netlink);
+    private readonly NftablesTable _hold = new(EgressRules.HoldTable, [], EgressRules.HoldBody, host.Namespace);
+    private readonly ForwardRules _forward = new(host, ExitRules.Chain);
+
+    /// <summary>The links that are not held; null while none is.</summary>
+    private ImmutableSortedSet<string>? _released;
+
+    /// <summary>Whether the iptables chain may exist; null until the kernel has been asked.</summary>
+    private bool? _hasChain;
+
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => (_links.List(), _hold.Read() is not null);
+
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links) =>
+        EgressRules.ReadRefusals(host.Namespace, links);
+
+    /// <summary>What comes and goes with containers is no drift, and is not reported as an edit.</summary>
+    public KernelResult Ensure(EgressPlan plan)
+    {
+        KernelResult result = new();
+        result.Try(KernelObject.Entry, ExitRules.Table, () => EnsureExits(plan, result));
+        result.Try(KernelObject.Rules, EgressRules.Table, () =>
+        {
+            Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
+            bool areAllFiltered = true;
+            foreach (FilteredLink filtered in _links.NewFirst(plan))
+            {
+                bool isFiltered = _links.Ensure(filtered, plan, result);
+                areAllFiltered &= isFiltered;
+                Release(isFiltered ? [filtered.Link] : []);
+            }
+
+            Release(plan.Open);
+            EnsureHold(plan.HoldsNewLinks || (_released is not null && !areAllFiltered));
+            foreach (int link in _links.List().Except(plan.Filtered.Select(one => one.Link.Index)))
+            {
+                if (plan.Open.Any(open => open.Index == link) || host.Netlink.Links.Find(link) is null)
+                {
+                    _links.Remove(link);
+                }
+            }
+        });
+        result.TryEdit(KernelObject.Entry, ExitRules.Chain, () => EnsureChain(!plan.Settings.ExitFor.Rules.IsEmpty));
+        return result;
+    }
+
+    /// <param name="isReset">The iptables chain is looked for even if its table is gone.</param>
+    public KernelResult Remove(bool isReset = false)
+    {
+        KernelResult result = new();
+        result.Try(KernelObject.Rules, EgressRules.Table, () =>
+        {
+            _hasChain ??= isReset || HasExitTable();
+            foreach (int link in _links.List())
+            {
+                _links.Remove(link);
+            }
+
+            EnsureHold(isWanted: false);
+            Apply(result, (EgressRules.Table, null), (ExitRules.Table, null));
+            result.Edited(EnsureChain(isWanted: false));
+        });
+        return result;
+    }
+
+    private static Dictionary<string, ImmutableSortedSet<string>> Known(ImmutableSortedSet<string> links) =>
+        new() { [EgressRules.KnownLinks] = links };
+
+    private bool HasExitTable() => NftablesTable.Names(host.Namespace).Contains(ExitRules.Table);
+
+    private void Apply(KernelResult result, params ImmutableArray<(string, string?)> tables) =>
+        PlanDiffer.Apply(host.Netlink, result, new() { Tables = tables });
+
+    private void EnsureExits(EgressPlan plan, KernelResult result)
+    {
+        _hasChain ??= HasExitTable();
+        if (plan.Transit is not { } transit)
+        {
+            // A link may keep rules that name an exit host, and its packets must not leave locally.
+            Apply(result, (ExitRules.Table, HasExitTable() ? ExitRules.ClosedBody : null));
+            return;
+        }
+
+        Apply(result, (ExitRules.Table, ExitRules.Body(transit, plan.Settings.ExitFor, plan.Site)));
+
+        // A machine on the exit host's LAN may have the same address as this host.
+        IEnumerable<(string, string)> settings =
+            from link in ImmutableArray.Create(OverlayNames.PlainTransit, OverlayNames.TunnelTransit)
+            where host.Netlink.Links.Find(link) is not null
+            select ($"ipv4/conf/{link}/accept_local", "1");
+        PlanDiffer.Apply(host.Netlink, new(), new() { Sysctls = [.. settings] });
+    }
+
+    private string? EnsureChain(bool isWanted)
+    {
+        string? edit = null;
+        if (isWanted || _hasChain == true)
+        {
+            edit = isWanted ? _forward.Ensure([ExitRules.Accept]) : _forward.Delete();
+        }
+
+        _hasChain = isWanted;
+        return edit;
+    }
+
+    private void Release(ImmutableArray<ContainerLink> links)
+    {
+        _released ??= _hold.Read()?.ElementsOf(EgressRules.KnownLinks);
+        if (_released is not null && links.Any(link => !_released.Contains(link.Name)))
+        {
+            _released = _released.Union(links.Select(link => link.Name));
+            _hold.Ensure(Known(_released));
+        }
+    }
+
+    private void EnsureHold(bool isWanted)
+    {
+        if (!isWanted)
+        {
+            _hold.Delete();
+            _released = null;
+            return;
+        }
+
+        _released ??= NftablesTable.Elements(host.Netlink.Links.List()
+            .Where(link => link.MasterIndex is not null && link.Name.All(char.IsAsciiLetterOrDigit))
+            .Select(link => link.Name));
+        _hold.Ensure(Known(_released));
+    }
+}

@@ -1,0 +1,60 @@
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Linux.Egress;
+
+/// <summary>Reads where a container's links lead, and which addresses are local to the host.</summary>
+/// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
+public static class EgressLinks
+{
+    /// <summary>The host's side decides which links are filtered, because a container can rename its own.</summary>
+    public static SandboxLinks Read(RoutingNetlink host, NetworkNamespace sandbox)
+    {
+        using RoutingNetlink inside = RoutingNetlink.Open(sandbox);
+
+        // Docker adds routes after links, so in this order every route's link is listed.
+        int?[] gateways = [.. inside.Routes.List().Where(route => route.IsDefault).Select(route => route.LinkIndex)];
+        List<ContainerLink> links = [];
+        List<Link> foreign = [];
+        foreach (Link end in inside.Links.List().Where(link => link.PeerNamespaceId is not null))
+        {
+            Link? peer = FindPeer(host, sandbox, end);
+            string? bridge = peer?.MasterIndex is { } master ? host.Links.Find(master)?.Name : null;
+            bool isIngress = peer is not null && OverlayNames.IsOurs(peer, OverlayNames.IngressPrefix);
+            if (isIngress || bridge is EngineGateway.NetworkName or GatewayLinks.Bridge)
+            {
+                links.Add(new(peer!.Index, peer.Name, isIngress));
+            }
+            else if (peer is not null || end.Group != OverlayNames.LinkGroup)
+            {
+                foreign.Add(end);
+            }
+        }
+
+        bool hasForeignGateway = foreign.Exists(link => gateways.Contains(link.Index));
+        return new([.. links], [.. foreign.Select(link => link.Name)], hasForeignGateway);
+    }
+
+    /// <summary>A public IPv4 subnet is shared with a provider's other customers, but an IPv6 one is a LAN.</summary>
+    public static ImmutableArray<IPNetwork> LocalRanges(RoutingNetlink host)
+    {
+        const int LanBits = 64;
+        IEnumerable<IPNetwork> ranges =
+            from own in host.Addresses.List()
+            where !EgressRule.NotPublic.Any(range => range.Contains(own.Address))
+            select own.Address.AddressFamily == AddressFamily.InterNetwork
+                ? EgressRule.Only(own.Address)
+                : new SubnetAddress(own.Address, Math.Min(own.PrefixLength, LanBits)).Subnet;
+        return [.. ranges.Distinct()];
+    }
+
+    private static Link? FindPeer(RoutingNetlink host, NetworkNamespace sandbox, Link end) =>
+        end is { Kind: "veth", PeerIndex: > 0 }
+        && host.Links.Find(end.PeerIndex.Value) is { PeerNamespaceId: { } id } peer
+        && peer.PeerIndex == end.Index
+        && id == host.Namespaces.Find(sandbox)
+            ? peer
+            : null;
+}

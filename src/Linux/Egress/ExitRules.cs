@@ -1,0 +1,136 @@
+using MeshNet.Linux.Transit;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Linux.Egress;
+
+/// <summary>
+/// Carries connections over the transit links to an exit host, which masquerades them. As in
+/// <see cref="TransitRules"/>, a packet's destination is replaced just for the route lookup, so no VPN can divert it.
+/// </summary>
+internal static class ExitRules
+{
+    public const string Chain = "meshnet_exit";
+
+    public const string Table = $"ip {Chain}";
+
+    /// <summary>The rule for Docker's FORWARD chain, exactly as <c>iptables -S</c> prints it.</summary>
+    public const string Accept = $"-m connmark --mark {FirewallMark.ServedByExit} -j ACCEPT";
+
+    private const string IsServed = $"ct mark {FirewallMark.ServedByExit}";
+
+    /// <summary>The table's rules once the mesh has no exit host any more.</summary>
+    public static string ClosedBody => $$"""
+        chain prerouting {
+            type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
+            {{EgressTag.Is(EgressVerdict.Exit)}} drop
+        }
+
+        """;
+
+    public static string Body(TransitPlan transit, EgressList offer, EgressSite site) =>
+        Sending(transit) + (offer.Rules.IsEmpty ? "" : Serving(transit, offer, site));
+
+    /// <summary>
+    /// A TCP connection stays with its exit host, since another would only reset it. Other flows follow the list.
+    /// </summary>
+    private static string Sending(TransitPlan transit)
+    {
+        string isTagged = EgressTag.Is(EgressVerdict.Exit);
+        string isSent = $"{FirewallMark.IsExitConnection} ct mark != {FirewallMark.ServedByExit}";
+        string choose = $"ct mark set {EgressTag.Number} {Map(transit.Peers, peer => $"0x{peer.Zone:x}", MarkOf)}";
+        string narrow = string.Join(", ", transit.Peers.Where(peer => !Fragments(peer)).Select(MarkOf));
+        return $$"""
+            {{EgressRules.AnchorSet}}
+            chain keep_destination {
+                type nat hook prerouting priority {{HookPriority.KeepDestination}}; policy accept;
+                {{isTagged}} dnat to ip daddr
+            }
+            chain choose {
+                meta l4proto tcp ct state established return
+                {{choose}}
+            }
+            chain send {
+                jump choose
+                {{EgressTag.Restore("ip ttl")}}
+                {{(narrow.Length > 0 ? $"ct mark {{ {narrow} }} meta l4proto != tcp ip frag-off set 0" : "")}}
+                ip daddr set ct mark {{Map(transit.Peers, MarkOf, NextHop)}} meta priority set 0 meta mark set 0 accept
+                drop
+            }
+            chain prerouting {
+                type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
+                {{isTagged}} goto send
+                {{FirewallMark.IsExitConnection}} meta mark set 0
+            }
+            chain restore {
+                oifname {{TransitRules.Links}} ip daddr set ct original ip daddr accept
+                drop
+            }
+            chain forward {
+                type filter hook forward priority {{HookPriority.ExitRestore}}; policy accept;
+                {{isSent}} ct direction original goto restore
+            }
+            chain postrouting {
+                type nat hook postrouting priority {{HookPriority.KeepSource}}; policy accept;
+                {{isSent}} snat to {{transit.Address}}
+                {{IsServed}} masquerade
+            }
+
+            """;
+    }
+
+    /// <summary>Ingress goes to a transit address, and traffic to routed containers is marked as accepted.</summary>
+    private static string Serving(TransitPlan transit, EgressList offer, EgressSite site)
+    {
+        DestinationRules destinations = new(
+            [.. offer.Rules.Select(rule => new EgressRoute(rule))],
+            site,
+            route => route.Rule.IsInternet ? "goto internet" : "goto serve");
+        string lookup = destinations.Lookup(TransitAddresses.V4);
+        IPNetwork hosts = TransitAddresses.V4.Hosts;
+        return $$"""
+            chain refuse {
+                {{EgressRules.Reject}}
+            }
+            chain serve {
+                ct mark set {{FirewallMark.ServedByExit}} accept
+            }
+            chain internet {
+                fib daddr type local goto refuse
+                goto serve
+            }
+            {{destinations.Chains}}
+            chain offer {
+                ct direction reply accept
+                meta mark & {{FirewallMark.Accepted}} != 0 accept
+                ct state invalid drop
+                {{lookup}}
+                goto refuse
+            }
+            chain requests {
+                type filter hook prerouting priority {{HookPriority.EgressList}}; policy accept;
+                ip saddr {{hosts}} ip daddr != {{hosts}} iifname {{TransitRules.Links}} goto offer
+            }
+            # TCP's segments are clamped. A server would not repeat a datagram that is too large for the path.
+            chain replies {
+                type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
+                {{IsServed}} meta l4proto != tcp ip daddr set ip daddr {{Map(transit.Peers, AddressOf, NextHop)}}
+            }
+
+            """;
+    }
+
+    /// <summary>Linux fragments VXLAN only over IPv4. Otherwise the route needs the path's MTU.</summary>
+    private static bool Fragments(TransitPeer peer) => peer.Vtep.AddressFamily == AddressFamily.InterNetwork;
+
+    private static string NextHop(TransitPeer peer) =>
+        $"{(Fragments(peer) ? TransitAddresses.V4.ReturnPathTo(peer) : peer.Address)}";
+
+    private static string AddressOf(TransitPeer peer) => $"{peer.Address}";
+
+    private static string MarkOf(TransitPeer peer) =>
+        $"0x{Convert.ToUInt32(FirewallMark.ServedByExit, 16) | peer.Zone:x}";
+
+    private static string Map(
+        ImmutableArray<TransitPeer> peers, Func<TransitPeer, string> key, Func<TransitPeer, string> value) =>
+        $"map {{ {string.Join(", ", peers.Select(peer => $"{key(peer)} : {value(peer)}"))} }}";
+}

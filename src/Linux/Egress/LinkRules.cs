@@ -1,0 +1,90 @@
+using MeshNet.Linux.FirewallProbes;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Linux.Egress;
+
+/// <summary>
+/// The table on the host's end of one container's link. It undoes the <see cref="Interlock"/>, and tags each packet
+/// that <see cref="EgressRules"/> must look at. A datagram in fragments keeps the tag of its first one.
+/// </summary>
+internal static class LinkRules
+{
+    /// <summary>The link's index follows.</summary>
+    public const string TablePrefix = "netdev meshnet_egress_";
+
+    /// <param name="sources">The subnets of the link's bridge.</param>
+    public static string Body(FilteredLink filtered, EgressPlan plan, IEnumerable<IPNetwork> sources)
+    {
+        ContainerLink link = filtered.Link;
+        string hook = $"type filter hook ingress device \"{link.Name}\" priority filter; policy accept;";
+        if (link.IsIngress)
+        {
+            return $$"""
+                chain link {
+                    {{hook}}
+                    meta pkttype set broadcast {{EgressTag.Set(EgressVerdict.RepliesOnly, link.Index)}}
+                }
+
+                """;
+        }
+
+        ImmutableArray<EgressRoute> routes = filtered.Routes ?? [];
+        DestinationRules destinations = new(routes, plan.Site, route => VerdictOf(route, link));
+        IPNetwork[] own = [.. sources];
+        bool isStrict = !plan.Settings.IsDryRun && !filtered.IsRouted;
+        string ipv4 = destinations.Lookup(TransitAddresses.V4);
+        string ipv6 = destinations.Lookup(TransitAddresses.V6);
+        string onLink = OnLinkIpv6(own);
+        bool isUnknown = filtered.Routes is null && !plan.Settings.IsDryRun;
+        IEnumerable<int> exits = routes.Select(one => one.Exit).OfType<ExitHost>().Select(one => (int)one.Peer.Zone);
+        return $$"""
+            {{string.Concat(exits.Distinct().Select(zone => Tagging($"exit_{zone}", EgressVerdict.Exit, zone)))}}
+            {{Tagging("unserved", EgressVerdict.Unserved, link.Index)}}
+            {{Tagging("unlisted", isUnknown ? EgressVerdict.RepliesOnly : EgressVerdict.Unlisted, link.Index)}}
+            {{destinations.Chains}}
+            # The firewall check would blame the host's firewall for a refusal. It skips a silent container.
+            chain probes {
+                th sport {{EgressProbe.DiscardPort}} drop
+                udp dport {{EgressProbe.DiscardPort}} drop
+            }
+            chain other {
+                meta protocol arp accept
+                meta protocol != ip6 drop
+                icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } ip6 daddr { ff02::/16, {{onLink}} } accept
+                icmpv6 type { mld-listener-report, mld2-listener-report, nd-router-solicit } ip6 daddr ff02::/16 accept
+                {{(isStrict ? $"ip6 saddr != {{ {onLink} }} drop" : "")}}
+                {{ipv6}}
+                goto unlisted
+            }
+            # With a forged source, a container could open a connection from a refused address, and then reply to it.
+            chain link {
+                {{hook}}
+                {{(plan.Settings.IsDryRun ? "" : Interlock.Release)}}
+                meta protocol != ip goto other
+                {{(isStrict ? string.Concat(own.Where(IsIpv4).Select(one => $"ip saddr != {one} ")) + "drop" : "")}}
+                ip ttl {{EgressProbe.TimeToLive}} jump probes
+                {{ipv4}}
+                goto unlisted
+            }
+
+            """;
+    }
+
+    private static bool IsIpv4(IPNetwork subnet) => subnet.BaseAddress.AddressFamily == AddressFamily.InterNetwork;
+
+    private static string OnLinkIpv6(IPNetwork[] subnets) => string.Join(", ", subnets
+        .Where(subnet => !IsIpv4(subnet) && !subnet.BaseAddress.IsIPv6LinkLocal)
+        .Select(subnet => $"{subnet}")
+        .Append("fe80::/10"));
+
+    private static string Tagging(string chain, EgressVerdict verdict, int number) =>
+        $"chain {chain} {{\n{EgressTag.SetExpiring(verdict, number)}\n}}\n";
+
+    private static string VerdictOf(EgressRoute route, ContainerLink link) => route switch
+    {
+        { IsRefused: true } => "goto unserved",
+        { Exit: { } exit } => $"goto exit_{exit.Peer.Zone}",
+        { Rule.IsInternet: true } => $"{EgressTag.Set(EgressVerdict.Internet, link.Index)} accept",
+        _ => "accept",
+    };
+}

@@ -1,0 +1,83 @@
+namespace MeshNet.Protocol.Egress;
+
+/// <summary>The desired kernel state of this host's egress lists, and of its work as an exit host.</summary>
+/// <param name="Open">The links of containers that are known to have no list.</param>
+/// <param name="HoldsNewLinks">A container with a list is starting, and its link is not known yet.</param>
+/// <param name="Transit">Null if this host neither is an exit host nor uses one.</param>
+public sealed record EgressPlan(
+    ImmutableArray<FilteredLink> Filtered,
+    ImmutableArray<ContainerLink> Open,
+    bool HoldsNewLinks,
+    EgressSettings Settings,
+    EgressSite Site,
+    TransitPlan? Transit)
+{
+    public bool Equals(EgressPlan? other) =>
+        other is not null
+        && Filtered.SequenceEqual(other.Filtered)
+        && Open.SequenceEqual(other.Open)
+        && (HoldsNewLinks, Settings, Site, Transit) == (other.HoldsNewLinks, other.Settings, other.Site, other.Transit);
+
+    public override int GetHashCode() => Filtered.Length;
+}
+
+/// <param name="ExitFor">The destinations that this host serves as an exit host.</param>
+public sealed record EgressSettings(EgressList ExitFor, bool IsDryRun);
+
+/// <summary>The host's end of a container's veth: a port of a gateway bridge, or its ingress link.</summary>
+public sealed record ContainerLink(int Index, string Name, bool IsIngress);
+
+/// <param name="Routes">Null while the list is unknown: the link keeps its rules, or else carries only replies.</param>
+/// <param name="IsRouted">The container is on a routed network, and replies from its address there.</param>
+public sealed record FilteredLink(ContainerLink Link, ImmutableArray<EgressRoute>? Routes, bool IsRouted)
+{
+    public bool Equals(FilteredLink? other) =>
+        other is not null
+        && (Link, IsRouted, Routes is null) == (other.Link, other.IsRouted, other.Routes is null)
+        && (Routes ?? []).SequenceEqual(other.Routes ?? []);
+
+    public override int GetHashCode() => Link.Index;
+}
+
+/// <summary>What happens to the traffic that a rule matches.</summary>
+/// <param name="Exit">Null if the traffic leaves from this host, or is refused.</param>
+/// <param name="IsRefused">The rule names exit hosts, and none of them serves the traffic.</param>
+public sealed record EgressRoute(EgressRule Rule, ExitHost? Exit = null, bool IsRefused = false);
+
+public sealed record ExitHost(string Name, TransitPeer Peer, bool IsDead);
+
+/// <summary>What the lists need to know about this host's surroundings.</summary>
+/// <param name="Local">The host's own addresses and its IPv6 LANs, which are not the internet even if public.</param>
+/// <param name="Resolvers">The DNS servers that Docker asks from within a container.</param>
+public sealed record EgressSite(ImmutableArray<IPNetwork> Local, ImmutableArray<IPAddress> Resolvers)
+{
+    public static readonly EgressSite Empty = new([], []);
+
+    private const ushort DnsPort = 53;
+
+    public IEnumerable<EgressRoute> DnsRoutes =>
+        from server in Resolvers
+        from protocol in ImmutableArray.Create("udp", "tcp")
+        select new EgressRoute(new(EgressRule.Only(server), IsInternet: false, new(protocol, DnsPort, DnsPort)));
+
+    public IEnumerable<EgressRoute> RoutesTo(IPAddress address, IEnumerable<EgressRoute> routes) =>
+        routes.Where(route => route.Rule.Covers(address, Local));
+
+    public bool Equals(EgressSite? other) =>
+        other is not null && Local.SequenceEqual(other.Local) && Resolvers.SequenceEqual(other.Resolvers);
+
+    public override int GetHashCode() => Local.Length;
+}
+
+/// <summary>A container's ways out, as the kernel shows them.</summary>
+/// <param name="Foreign">The container's interfaces on other drivers' networks.</param>
+/// <param name="HasForeignGateway">One of those has the default route, so Docker adds no gateway bridge.</param>
+public sealed record SandboxLinks(
+    ImmutableArray<ContainerLink> Links, ImmutableArray<string> Foreign, bool HasForeignGateway)
+{
+    public bool HasGateway => HasForeignGateway || Links.Any(link => !link.IsIngress);
+}
+
+/// <summary>The packets from one link that its list refused within the last hour.</summary>
+/// <param name="What">"tcp/443", "ping" or "protocol 47".</param>
+public sealed record EgressRefusal(int LinkIndex, IPAddress To, string What, long Packets);

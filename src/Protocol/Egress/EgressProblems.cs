@@ -1,0 +1,73 @@
+namespace MeshNet.Protocol.Egress;
+
+public static class EgressProblems
+{
+    public static readonly ProblemType<(string container, string reason, string expected)> Invalid = new(
+        "egress-list-invalid",
+        Severity.Critical,
+        "container {container} may connect to nothing outside, because of its egress list: {reason}. Give {expected}",
+        Remedy.Steps("Correct the label meshnet.egress, and create the container again."));
+
+    public static readonly ProblemType<(string container, string reason)> NotEnforced = new(
+        "egress-not-enforced",
+        Severity.Critical,
+        "container {container} can bypass its egress list: {reason}",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        Delay = TimeSpan.FromSeconds(3),
+        Help = "A list covers the gateway bridge. Disconnect the container from other drivers' networks and from "
+            + "routed ones. One that is attached by label needs `--network none`.",
+    };
+
+    public static readonly ProblemType<(string host, string network)> OldHost = new(
+        "egress-host-outdated",
+        Severity.Warning,
+        "{host} runs a version before 0.4.0, which cannot enforce the egress list of network {network}",
+        Remedy.Steps("Upgrade MeshNet on {host}."));
+
+    public static readonly ProblemType<string> NoInterlock = new(
+        "egress-fails-open",
+        Severity.Warning,
+        "egress lists do not hold between a flush of nftables and its repair, because eBPF is unavailable: {reason}",
+        Remedy.Steps("Let the daemon load eBPF programs."));
+
+    public static readonly ProblemType<(string container, string host, string reason)> ExitUnusable = new(
+        "exit-host-unusable",
+        Severity.Critical,
+        "container {container} cannot connect through {host}: {reason}",
+        Remedy.Steps("Correct the list, or set egress.exit-for on {host} and restart its daemon."))
+    {
+        Delay = TimeSpan.FromSeconds(3),
+        Help = "The connections go through the entry's next exit host, or are refused. They never leave locally.",
+    };
+
+    public static readonly ProblemType<string> ExitDead = new(
+        "exit-host-dead",
+        Severity.Critical,
+        "exit host {host} is unreachable, and containers of this host have no other",
+        Remedy.Inspect("meshnet node ls"))
+    {
+        Help = "Their packets still go there, and pass if only its daemon is down.",
+    };
+
+    public static readonly ProblemType<string> ExitReplaced = new(
+        "exit-host-replaced",
+        Severity.Warning,
+        "exit host {host} is unreachable, so new connections leave from the next host of their egress list",
+        Remedy.Inspect("meshnet node ls"))
+    {
+        Help = "Start that host or its daemon. New connections then leave from it again.",
+    };
+
+    public static readonly ProblemType<(string container, string destination, string reason)> Denied = new(
+        "egress-denied",
+        Severity.Critical,
+        "{container} may not connect to {destination}: {reason}",
+        Remedy.Inspect("meshnet policy ls"))
+    {
+        Help = "Only `meshnet trace` reports this.",
+    };
+
+    public static ImmutableArray<ProblemType> All =>
+        [Invalid, NotEnforced, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced, Denied];
+}

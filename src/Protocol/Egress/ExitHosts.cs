@@ -1,0 +1,99 @@
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Protocol.Egress;
+
+/// <summary>Chooses the exit host for each rule of a list.</summary>
+/// <param name="dead">The hosts that membership has declared dead.</param>
+public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
+{
+    /// <summary>The host attribute that has the destinations which a host serves.</summary>
+    public const string Offer = "exit-for";
+
+    private static readonly EgressRule s_ipv4 = new(new(IPAddress.Any, 0), IsInternet: false, Ports: null);
+
+    private readonly HostPaths _paths = new(view);
+    private readonly Dictionary<string, Candidate> _candidates = [];
+
+    public TransitPlan? Transit { get; } = AnyIn(view) ? TransitPlan.Of(view, hasIngress: true) : null;
+
+    public static bool AnyIn(MeshView view) => view.Attributes.Keys.Any(host => view.AttributeOf(host, Offer) != "");
+
+    /// <summary>A dead exit host comes last, but is still used: only its daemon may be down (I2).</summary>
+    public IEnumerable<EgressRoute> RoutesOf(EgressRule rule)
+    {
+        if (rule.Exits.Length == 0)
+        {
+            return [new(rule)];
+        }
+
+        return rule.Exits.Split('+')
+            .Select(Find)
+            .OrderBy(candidate => candidate.Exit is { IsDead: true })
+            .SelectMany(candidate => candidate.Serve(rule))
+            .Take(EgressList.RulesMax)
+            .Append(new(rule, IsRefused: true));
+    }
+
+    public IEnumerable<Problem> ProblemsOf(EgressRule rule, string container)
+    {
+        foreach (string name in rule.Exits.Split('+', StringSplitOptions.RemoveEmptyEntries))
+        {
+            Candidate candidate = Find(name);
+            if (!candidate.Serve(rule).Any())
+            {
+                string reason = candidate.Obstacle ?? $"its setting egress.exit-for does not cover '{rule}'";
+                yield return EgressProblems.ExitUnusable.Raise($"{container} {name}", (container, name, reason));
+            }
+            else if (candidate.Exit is { IsDead: true })
+            {
+                bool hasSpare = RoutesOf(rule).First().Exit is not { IsDead: true };
+                yield return (hasSpare ? EgressProblems.ExitReplaced : EgressProblems.ExitDead).Raise(name, name);
+            }
+        }
+    }
+
+    private Candidate Find(string name)
+    {
+        if (!_candidates.TryGetValue(name, out Candidate? known))
+        {
+            // A host that was installed again has the name of its dead predecessor.
+            known = view.Nodes.Where(host => IngressService.IsNamed(host.Value, name))
+                .OrderBy(host => (dead.Contains(host.Key), host.Value.Name.Length))
+                .Select(host => Describe(host.Key))
+                .FirstOrDefault(new Candidate([], Obstacle: "the mesh has no host of that name"));
+            _candidates[name] = known;
+        }
+
+        return known;
+    }
+
+    private Candidate Describe(NodeId host)
+    {
+        if (host == view.Self)
+        {
+            return new([new(Subnet: null, IsInternet: false, Ports: null)]);
+        }
+
+        EgressList offer = EgressList.ParseOffer(view.AttributeOf(host, Offer));
+        if (offer.Rules.IsEmpty)
+        {
+            return new([], Obstacle: "it is no exit host, since its setting egress.exit-for is empty");
+        }
+
+        IPAddress address = _paths.AddressesOf(host).Source;
+        if (Transit?.Peers.FirstOrDefault(one => one.Address.Equals(address)) is not { } peer)
+        {
+            return new([], Obstacle: "no transit link leads there");
+        }
+
+        ExitHost exit = new(view.Nodes[host].Name, peer, dead.Contains(host));
+        return new([.. offer.Rules.Select(s_ipv4.Intersect).OfType<EgressRule>()], exit);
+    }
+
+    /// <param name="Exit">Null for this host, and for one that serves nothing.</param>
+    private sealed record Candidate(ImmutableArray<EgressRule> Served, ExitHost? Exit = null, string? Obstacle = null)
+    {
+        public IEnumerable<EgressRoute> Serve(EgressRule rule) =>
+            Served.Select(rule.Intersect).OfType<EgressRule>().Select(common => new EgressRoute(common, Exit));
+    }
+}

@@ -1,0 +1,185 @@
+using MeshNet.Lab.Tests.Nat;
+
+namespace MeshNet.Lab.Tests.Egress;
+
+/// <summary>Egress lists and exit hosts, with a rented server and two sites whose LANs have the same subnet.</summary>
+public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites), IClassFixture<EgressListTests.Sites>
+{
+    private const int Edge = 1;
+    private const int Home = 2;
+    private const int Office = 3;
+    private const string Outside = "203.0.113.10";
+    private const string Router = "192.168.1.1";
+    private const string Whoami = $"curl -sS -m 3 {Outside}/cgi-bin/address";
+
+    public sealed class Sites() : SharedNatLab(3, "--site", "home=2", "--site", "office:symmetric=3");
+
+    [Fact]
+    public async Task A_list_refuses_the_rest_at_once_and_users_see_it()
+    {
+        await Nat.CreateNetwork(Home, "web", "-o", "egress=internet");
+        await Serve(Home, "app", "--network", "web");
+        await Serve(Home, "nas", "--network", "web", "-p", "8080:80", "-l", $"meshnet.egress={Router}, {Outside} 81");
+
+        await Shell(Home, "docker exec app curl -sS -m 3 outside.example");
+        await Shell(Home, $"docker exec nas sh -ec 'ping -c 1 {Router}; curl -sS app; nslookup outside.example.'");
+        await Nat.Run("exec", "home", "curl", "-sS", "-m", "3", "192.168.1.10:8080");
+        await IsRefused(Home, "app", "192.168.1.10:8080");
+        await IsRefused(Home, "nas", Outside);
+        Assert.False((await Nat[Home].In("app", "ping", "-c", "1", "-W", "1", Router)).Ok);
+
+        await Shows(Home, "meshnet policy ls", $"ping to {Router} (1)");
+        await Shows(Edge, $"meshnet policy explain app {Outside} 80", "has 'internet'");
+        await Shows(Edge, $"meshnet trace app {Outside}:80", "it works");
+        (await Nat[Home].MeshNet("trace", "nas", $"{Outside}:80")).Complains("egress-denied");
+        Assert.Contains(Outside, await Nat[Edge].AskMesh("survey/refusals"), StringComparison.Ordinal);
+        await Shows(Home, "curl -s --unix-socket /run/meshnet/meshnet.sock localhost/metrics", $"=\"{Outside}\"");
+    }
+
+    [Fact]
+    public async Task A_mail_server_receives_and_sends_through_a_rented_server_while_both_daemons_restart()
+    {
+        await Offer(Edge, "internet");
+        await Serve(
+            Office, "mail", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Edge].Name}",
+            "-l", $"meshnet.ingress={IngressFlows.Ports(25)},8025:80");
+        await Shows(Office, $"docker exec mail {Whoami}", Nat[Edge].Address);
+        await Eventually.Prints(
+            "ingress works", () => Nat.Lab.Outside("curl", "-m", "2", $"{Nat[Edge].Address}:8025"), _ => true);
+        using IngressFlows inbound = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Office], "mail", 25);
+        using IngressFlows outbound = await OpenFlows(Office, "mail", 2525);
+        await Shell(Office, $"docker exec mail ping -c 1 -W 3 -s 4000 {Outside}");
+
+        await Task.WhenAll(KillDaemon(Edge), KillDaemon(Office));
+        await outbound.Carry();
+        await Task.WhenAll(Nat.Run("start", Edge, "meshnet"), Nat.Run("start", Office, "meshnet"));
+
+        await Shows(Office, "nft list ruleset", "device \"mni");
+        await outbound.Carry();
+        await inbound.Carry();
+    }
+
+    [Fact]
+    public async Task No_packet_escapes_at_a_start_or_after_a_flush_without_a_daemon()
+    {
+        await Nat.CreateNetwork(Home, "closed", "-o", "egress=none");
+        Afterwards(() => Nat.Run("exec", "home", "nft", "delete table ip tap"));
+        await Nat.Run("exec", "home", "nft", """
+            table ip tap {
+                chain in { type filter hook prerouting priority raw; icmp type echo-request ip length 777 counter; }
+            }
+            """);
+        const string Ping = $"ping -c 1 -W 1 -s 749 {Router}";
+        await Shell(Home, $"""
+            docker run --rm --network closed lab {Ping} &
+            docker run --rm --network none -l meshnet.network=closed lab {Ping} &
+            docker run --rm --network {NatLab.Network} -l meshnet.egress=internet lab {Ping} &
+            docker run --rm --network {NatLab.Network} lab ping -c 3 -i 0.2 {Router}
+            wait
+            """);
+        await Serve(Home, "admin", "--network", "closed", "--cap-add", "NET_ADMIN");
+        await IsRefused(Home, "admin", Outside);
+
+        await KillDaemon(Home);
+        await Shell(Home, "docker exec admin ip link set eth1 address 02:00:00:00:07:07; iptables-save >/run/saved");
+        Afterwards(() => Shell(Home, "iptables-restore </run/saved"));
+        await Shell(Home, $"docker exec admin {Ping} || nft flush ruleset; ! docker exec admin {Ping}");
+
+        // The host's own ping shows that the counter works.
+        await Shell(Home, Ping);
+        CommandResult tap = await Nat.Lab.Script("exec", ["home", "nft", "list table ip tap"]);
+        Assert.Contains("packets 1 ", tap.Output, StringComparison.Ordinal);
+    }
+
+    [LongFact]
+    public async Task A_container_reaches_the_lan_of_another_site_through_a_relay()
+    {
+        await Offer(Home, "internet, 192.168.1.0/24");
+        await Serve(Home, "there", "-p", "8081:80");
+        await Serve(Office, "here", "-p", "8081:80");
+        string list = $"meshnet.egress=internet, 192.168.1.0/24@{Nat[Home].Name}, internet@{Nat[Home].Name} 26 udp/26";
+        await Serve(Office, "backup", "--network", NatLab.Network, "-l", list);
+        await Nat.HasPath(Home, Office, "relayed");
+
+        await Shows(Office, "docker exec backup curl -sS -m 2 192.168.1.10:8081", "there");
+        await Shell(Office, "docker exec backup curl -sS -m 20 -o /dev/null 192.168.1.10:8081/big");
+        await Shell(Office, $"docker exec backup ping -c 1 -W 3 {Router}");
+        await Shows(Office, $"docker exec backup {Whoami}", await Shell(Office, Whoami));
+        using IngressFlows flows = await OpenFlows(Office, "backup", 26);
+    }
+
+    [LongFact]
+    public async Task New_connections_take_the_second_exit_host_while_the_first_is_dead()
+    {
+        await Offer(Edge, "internet");
+        await Offer(Home, "internet, 192.168.1.0/24");
+        string list = $"meshnet.egress=internet@{Nat[Home].Name}+{Nat[Edge].Name}";
+        await Serve(Office, "feed", "--network", NatLab.Network, "-l", list);
+        await Shows(Office, $"docker exec feed {Whoami}", await Shell(Home, Whoami));
+        using IngressFlows flows = await OpenFlows(Office, "feed", 27);
+
+        await KillDaemon(Home);
+
+        await Shows(Office, $"docker exec feed {Whoami}", Nat[Edge].Address);
+        await Shows(Office, "meshnet status --json || true", "exit-host-replaced");
+        await flows.Carry();
+    }
+
+    [LongFact]
+    public async Task What_cannot_be_enforced_or_served_is_a_problem()
+    {
+        await Serve(Edge, "typo", "--network", NatLab.Network, "-l", "meshnet.egress=internet, example.com");
+        await Serve(Edge, "lost", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Office].Name}");
+        await IsRefused(Edge, "typo", Outside);
+        await IsRefused(Edge, "lost", Outside);
+
+        await Shell(Edge, "docker network connect bridge typo");
+
+        await Shows(Edge, "meshnet status --json || true", "egress-list-invalid");
+        await Shows(Edge, "meshnet status --json || true", "exit-host-unusable");
+        await Shows(Edge, "meshnet status --json || true", "egress-not-enforced");
+    }
+
+    [LongFact]
+    public async Task A_dry_run_lists_what_it_would_refuse()
+    {
+        await Serve(Edge, "trial", "--network", NatLab.Network, "-l", "meshnet.egress=none");
+        await IsRefused(Edge, "trial", $"{Outside}:81");
+        Afterwards(() => Restart(Edge, "driver.policy = enforce"));
+
+        await Restart(Edge, "driver.policy = dry-run");
+
+        await Shows(Edge, $"docker exec trial {Whoami}", Nat[Edge].Address);
+        await Shows(Edge, "meshnet policy ls", $"tcp/80 to {Outside}");
+    }
+
+    private async Task<IngressFlows> OpenFlows(int host, string container, int port) => await IngressFlows.Open(
+        await Nat[host].NetworkNamespaceOf(container), Nat.Lab.OutsideNamespace, new(IPAddress.Parse(Outside), port));
+
+    private Task Offer(int host, string destinations) => Restart(host, $"egress.exit-for = [\"{destinations}\"]");
+
+    private async Task Restart(int host, string setting)
+    {
+        await Nat.Set(host, setting);
+        await Nat.Run("stop", host, LabHost.MeshNetDaemon);
+        await Nat.Run("start", host, LabHost.MeshNetDaemon);
+    }
+
+    private Task Serve(int host, string name, params string[] options)
+    {
+        Afterwards(() => Nat[host].Docker("rm", "-f", name));
+        return Nat.Serve(host, name, options);
+    }
+
+    /// <summary>curl's error 7 is a refusal, whereas a timeout would be 28.</summary>
+    private async Task IsRefused(int host, string container, string server) =>
+        (await Nat[host].In(container, "curl", "-sS", "-m", "3", server)).Complains("(7)");
+
+    private async Task<string> Shell(int host, string script) => (await Nat[host].Exec("sh", "-ec", script)).Output;
+
+    private Task<string> Shows(int host, string script, string text) => Eventually.Prints(
+        $"'{script}' prints '{text}'",
+        () => Nat[host].Exec("sh", "-ec", script),
+        output => output.Contains(text, StringComparison.Ordinal),
+        NatLab.Timeout);
+}

@@ -1,0 +1,59 @@
+using MeshNet.Actors.Egress;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Simulation.Adapters;
+
+/// <summary>A host's egress rules. They outlive the daemon, and end with the host's power.</summary>
+internal sealed class SimulatedEgress : IEgressKernel
+{
+    private readonly SortedDictionary<int, FilteredLink> _filtered = [];
+    private Engine? _engine;
+
+    public bool HoldsNewLinks { get; private set; }
+
+    public EgressList Served { get; private set; } = EgressList.None;
+
+    private IEnumerable<Container> Running => _engine!.Containers.Values.Where(one => one.IsRunning);
+
+    public SimulatedEgress Over(Engine engine)
+    {
+        _engine = engine;
+        return this;
+    }
+
+    /// <summary>A container's link has the number of its process.</summary>
+    public FilteredLink? RulesOf(Container container) => _filtered.GetValueOrDefault(container.ProcessId);
+
+    public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => ([.. _filtered.Keys], HoldsNewLinks);
+
+    public EgressSite ReadSite() => EgressSite.Empty;
+
+    public ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links) => [];
+
+    public SandboxLinks? FindLinks(string sandboxPath) => Running
+        .Where(one => sandboxPath == one.SandboxPath || sandboxPath == $"/proc/{one.ProcessId}/ns/net")
+        .Select(one => new SandboxLinks([new(one.ProcessId, "veth", IsIngress: false)], [], HasForeignGateway: false))
+        .FirstOrDefault();
+
+    public KernelResult Reconcile(EgressPlan plan)
+    {
+        foreach (FilteredLink one in plan.Filtered)
+        {
+            _filtered[one.Link.Index] = one.Routes is null ? _filtered.GetValueOrDefault(one.Link.Index, one) : one;
+        }
+
+        IEnumerable<int> kept = Running.Select(one => one.ProcessId).Except(plan.Open.Select(link => link.Index));
+        Array.ForEach([.. _filtered.Keys.Except(kept)], link => _filtered.Remove(link));
+        HoldsNewLinks = plan.HoldsNewLinks;
+        Served = plan.Settings.ExitFor;
+        return new();
+    }
+
+    public KernelResult Remove()
+    {
+        _filtered.Clear();
+        HoldsNewLinks = false;
+        Served = EgressList.None;
+        return new();
+    }
+}
