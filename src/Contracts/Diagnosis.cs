@@ -10,6 +10,9 @@ public sealed record Diagnosis(string Matter, string Seen, ImmutableArray<Findin
     [JsonPropertyName("IsWell")]
     public bool IsHealthy => Findings.All(finding => finding.IsHarmless);
 
+    /// <summary>A part of the subject could not be tested. Earlier versions omit it.</summary>
+    public bool IsIncomplete { get; init; }
+
     public static Diagnosis Of(string matter, string seen, params IEnumerable<Problem> problems) => new(matter, seen, [.. problems.Select(Finding.Of)]);
 }
 

@@ -20,7 +20,9 @@ public static class FirewallCheck
             : tested.Length + tunnels.Length == 0 ? "the ports are not tested, because no other host answers"
             : "the inbound ports have their result in the line 'paths'";
         IEnumerable<Problem> closed = isOutboundOnly ? [] : Input(input, peers.FirstOrDefault()?.Address.Address, tested, tunnels, ports);
-        return Diagnosis.Of("firewall", $"{egress}; {inbound}", [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed]);
+        Problem[] problems = [.. state.Problems().SelectMany(problem => Of(problem, state, input)), .. closed];
+        bool isIncomplete = passed.Length == 0 || (!isOutboundOnly && tested.Length + tunnels.Length == 0);
+        return Diagnosis.Of("firewall", $"{egress}; {inbound}", problems) with { IsIncomplete = isIncomplete };
     }
 
     /// <summary>For a remedy that allows traffic. No program stores a rule of iptables or nft, and a shell comment says so.</summary>

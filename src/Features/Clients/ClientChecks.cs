@@ -22,7 +22,7 @@ public static class ClientChecks
         string command = input.Allow(null, new InboundTraffic("udp", port));
         return connected > 0 ? Diagnosis.Of("clients", $"{connected} of {peers.Length} clients are connected through UDP {port}")
             : input.Cause is { } cause ? Diagnosis.Of("clients", "", FirewallCheck.Lasting(DoctorProblems.ClientPortUntested.Raise("", (cause, port, command)), input))
-            : Diagnosis.Of("clients", $"UDP {port} is not tested, because no client is connected");
+            : new("clients", $"UDP {port} is not tested, because no client is connected", []) { IsIncomplete = true };
     }
 
     public static Diagnosis? Examine(ExaminedHost host)

@@ -75,7 +75,9 @@ public static class DoctorCommand
         {
             if (diagnosis.Findings.IsEmpty)
             {
-                output.WriteLine($"ok      {diagnosis.Matter}: {context.Reword(output, diagnosis.Seen)}");
+                // Scripts look for the three words ok, note and WRONG, so a pipe gets no fourth.
+                string verdict = diagnosis.IsIncomplete && context.IsTerminal(output) ? "unsure" : "ok";
+                output.WriteLine($"{verdict,-8}{diagnosis.Matter}: {context.Reword(output, diagnosis.Seen)}");
             }
 
             foreach (Finding finding in diagnosis.Findings)

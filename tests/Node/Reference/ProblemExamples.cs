@@ -18,7 +18,7 @@ internal static class ProblemExamples
             + "may fail to resolve names on other hosts, and one that is stopped cannot start again. If a copy runs, this host may be the "
             + "original: then reset the copy first. Here, run 'meshnet reset --force', start the daemon, then run 'meshnet join' with '--replace {docker-node3}', and "
             + "recreate this host's containers. Leave out --replace if another machine keeps running under this node id",
-        ["port-not-listening"] = "{db} does not listen on {5432/tcp}, but on {3306/tcp}",
+        ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
         ["host-removed"] = "this host was removed from the mesh ({}by {docker-node1}): its containers are cut off from the mesh's networks, and other hosts "
             + "take over its addresses. To use it again, join it as a new host with 'meshnet join', then restart its containers",
         ["store-unwritable"] = "the disk under {/var/lib/meshnet} is full: nothing was written; free some space there, and the same command works again",
