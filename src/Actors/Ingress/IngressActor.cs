@@ -34,6 +34,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     /// <summary>This host's containers that serve a port, by id.</summary>
     private readonly SortedDictionary<string, Backend> _backends = new(StringComparer.Ordinal);
     private ImmutableSortedSet<NodeId>? _unreachable;
+    private MembershipView? _members;
     private ImmutableArray<IngressService> _services = [];
     private MeshView? _followed;
     private TransitState? _links;
@@ -228,6 +229,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     /// <summary>A suspect keeps its share: most suspicions are refuted, and under load each would have every host rewrite its rules twice.</summary>
     private void OnMembers(MembershipView members)
     {
+        _members = members;
         ImmutableSortedSet<NodeId> unreachable =
             [.. members.Members.Values.Where(member => member.Status is MemberStatus.Dead or MemberStatus.Left).Select(member => member.Id)];
         if (_unreachable?.SetEquals(unreachable) != true)
@@ -414,7 +416,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         static bool IsOfIpv4Rules(KernelFault fault) =>
             fault is { Object: KernelObject.Rules, Key: not IIngressKernel.Ipv6Rules };
 
-        bool IsSilent(IngressMember member) => member.Endpoint.IsOnDeadHost || _unreachable!.Contains(member.Host);
+        // A suspect host still gets connections, but nothing shows that they work.
+        bool IsSilent(IngressMember member) => member.Endpoint.IsOnDeadHost
+            || _members?.Members.GetValueOrDefault(member.Host) is { Status: not MemberStatus.Alive };
     }
 
     private IngressFinding? FindingOf(IngressMember member)

@@ -8,7 +8,10 @@ public static class IngressFeature
 {
     public static readonly Feature Ports = new(
         host => IngressActor.Feature(
-            host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)),
+            host.Opened.Add(new IngressKernel(host.Gateway, host.Settings.Ingress.Addresses)
+            {
+                OwnUdpPorts = [host.Settings.VxlanPort, host.Settings.Tunnel.Port, host.Settings.Tunnel.ClientPort],
+            }),
             host.Processes,
             host.Settings.Ingress),
         new ProblemFeature(

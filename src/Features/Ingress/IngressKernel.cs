@@ -24,6 +24,13 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
     /// <summary>What the rules were last written for.</summary>
     private (ImmutableArray<IngressRoute> Routes, int[] Uplinks)? _written;
 
+    /// <summary>Ranges leave out these ports, which MeshNet binds only once it needs them.</summary>
+    public ImmutableArray<int> OwnUdpPorts
+    {
+        get => _ports.OwnUdpPorts;
+        init => _ports.OwnUdpPorts = value;
+    }
+
     public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
 
     public Ipv6Forwarding ReadIpv6() => _ipv6.Read();

@@ -15,6 +15,8 @@ internal sealed class ReservedPorts(GatewayHost host, ImmutableArray<IPAddress> 
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly Dictionary<PortRange, Dictionary<ushort, List<ProxyListener>>> _held = [];
 
+    public ImmutableArray<int> OwnUdpPorts { get; set; } = [];
+
     /// <summary>Binds the ports that are free, and releases those that no service uses any more.</summary>
     /// <returns>All routes, because other hosts forward to this one whether or not a port is open here.</returns>
     public ImmutableArray<IngressRoute> Follow(ImmutableArray<IngressRoute> routes, KernelResult result)
@@ -45,6 +47,11 @@ internal sealed class ReservedPorts(GatewayHost host, ImmutableArray<IPAddress> 
         Dictionary<ushort, List<ProxyListener>> held = _held[route.Ports];
         bool isLarge = RangeRules.IsLarge(route);
         SortedSet<ushort> taken = isLarge ? [.. FindUsed(route.Ports, leases.Value).Except(held.Keys)] : [];
+        if (route is { Protocol: "udp", Further: > 0 })
+        {
+            taken.UnionWith(OwnUdpPorts.Select(port => (ushort)port).Where(port => route.Ports.Contains("udp", port)));
+        }
+
         string error = InUse;
         foreach (ushort port in route.Ports.Each().Except([.. taken, .. held.Keys]).Take(RangeRules.ReservedMax))
         {

@@ -41,7 +41,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumer
     /// <summary>Matches tables by name, so that those created by a later version are removed too.</summary>
     private void RemoveTables()
     {
-        foreach (string table in NftablesTable.Names(gateway.Namespace).Where(table => IsOurs(table.Split(' ')[1])))
+        foreach (string table in NftablesTable.Names(gateway.Namespace).Where(NftablesTable.IsOurs))
         {
             Try($"remove table {table}", () =>
             {
@@ -50,10 +50,6 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumer
             });
         }
     }
-
-    /// <summary>Matches "meshnet", alone or followed by '_' or '-'; other names that merely start with these letters are not ours.</summary>
-    private static bool IsOurs(string table) =>
-        table.Split('_', '-')[0] == GatewayLinks.FullName.Split('_', '-')[0];
 
     private void RemovePath(string path)
     {

@@ -35,7 +35,7 @@ public sealed class ContainerRuleset
         return _finding;
     }
 
-    internal static bool IsForeign(string table) => !table.Contains(" meshnet", StringComparison.Ordinal);
+    internal static bool IsForeign(string table) => !NftablesTable.IsOurs(table);
 
     private static string? Read(NetworkNamespace container, Link egress, IPAddress address)
     {

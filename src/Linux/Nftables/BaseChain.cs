@@ -9,13 +9,11 @@ namespace MeshNet.Linux.Nftables;
 /// <param name="Hook">The netfilter hook: <c>input</c>, <c>output</c> and so on.</param>
 public sealed record BaseChain(string Table, string Name, string Hook)
 {
-    private const string OwnTables = " meshnet_";
-
     /// <summary>Its policy is to drop what no rule accepts.</summary>
     public bool DropsByDefault { get; init; }
 
     /// <summary>MeshNet made it.</summary>
-    public bool IsOwn => Table.Contains(OwnTables, StringComparison.Ordinal);
+    public bool IsOwn => NftablesTable.IsOurs(Table);
 
     /// <summary>The chain belongs to iptables, which names its chains after their hooks, in capitals.</summary>
     public bool IsOfIptables => Name is "PREROUTING" or "INPUT" or "FORWARD" or "OUTPUT" or "POSTROUTING";

@@ -37,6 +37,10 @@ public sealed class NftablesTable(
     /// <summary>Formats values as the elements of a set.</summary>
     public static ImmutableSortedSet<string> Elements<T>(IEnumerable<T> values) => values.Select(value => $"{value}").ToImmutableSortedSet(StringComparer.Ordinal);
 
+    /// <summary>MeshNet's tables are called "meshnet", alone or followed by '_' or '-'.</summary>
+    /// <param name="name">Family and name.</param>
+    public static bool IsOurs(string name) => name.Split(' ', 2)[^1].Split('_', '-')[0] == "meshnet";
+
     /// <summary>The family and name of every table in a namespace, whoever owns it. Their contents are not read.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public static ImmutableArray<string> Names(NetworkNamespace inside)

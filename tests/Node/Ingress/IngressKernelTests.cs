@@ -22,6 +22,21 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Empty(_world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1))).Faults);
     }
 
+    [PrivilegedTheory]
+    [InlineData(20)]
+    [InlineData(10_000)]
+    public void A_range_leaves_out_a_port_that_the_daemon_binds_later(int count)
+    {
+        IngressRoute route = Range("udp", count);
+        using IngressKernel kernel = new(_world.GatewayHost) { OwnUdpPorts = [route.Port] };
+        Assert.Contains($"except for {route.Port},", Assert.Single(kernel.Apply([route]).Faults).Message);
+
+        using Socket own = Serve(_world.Host, Any(route.Port), SocketType.Dgram);
+        using Socket peer = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+        peer.SendTo([1], new IPEndPoint(HostAddress, route.Port));
+        Assert.True(own.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead));
+    }
+
     [PrivilegedFact]
     public void A_container_without_a_default_route_gets_no_ingress()
     {
