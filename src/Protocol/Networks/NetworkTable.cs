@@ -234,6 +234,16 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 Encryption = change.New is null ? Encryption.Remove(change.Owner) : Encryption.SetItem(change.Owner, EncryptionRecord.Decode(change.New).Stage);
                 Revision++;
                 break;
+            default:
+                ApplyToNetwork(change);
+                break;
+        }
+    }
+
+    private void ApplyToNetwork(RecordChange change)
+    {
+        switch (change.Key.Kind)
+        {
             case RecordKind.ClientRevoked:
                 Revocations = change.New is null ? Revocations.Remove((change.Owner, change.Key)) : Revocations.Add((change.Owner, change.Key));
                 break;
