@@ -8,7 +8,7 @@ public static class ProductVersion
     public static string Text { get; } =
         Program.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0.0.0";
 
-    /// <summary>Only the program's assembly names the build. A test host or a benchmark gets the release alone.</summary>
+    /// <summary>Only the program's assembly names the build. A test host gets the release alone.</summary>
     private static Assembly Program => Assembly.GetEntryAssembly() is { } entry && entry.GetName().Name == "meshnet"
         ? entry
         : typeof(ProductVersion).Assembly;

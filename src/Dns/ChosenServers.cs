@@ -24,7 +24,8 @@ internal sealed class ChosenServers(UpstreamForwarder forwarder, NetworkNamespac
         Socket socket = sandbox.CreateSocket(family, type);
         try
         {
-            socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_MARK, BitConverter.GetBytes(FirewallMark.ForwardedQuery));
+            byte[] mark = BitConverter.GetBytes(FirewallMark.ForwardedQuery);
+            socket.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_MARK, mark);
             return socket;
         }
         catch

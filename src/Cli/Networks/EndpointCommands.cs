@@ -14,20 +14,30 @@ public static class EndpointCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             EndpointRow[] endpoints = await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation).ConfigureAwait(false);
-            context.Show(parsed, endpoints, ModelJson.Default.EndpointRowArray, output => Table.Print(
-                output,
-                ["NETWORK", "NAME", "ADDRESS", "MAC", "HOST", "CONTAINER", "HEALTH"],
-                endpoints.Select(endpoint => new[]
+            context.Show(parsed, endpoints, ModelJson.Default.EndpointRowArray, output =>
+            {
+                string[] header = ["NETWORK", "NAME", "ADDRESS", "MAC", "HOST", "CONTAINER", "HEALTH"];
+                if (context.IsTerminal(output))
                 {
-                    endpoint.Network,
-                    endpoint.Name,
-                    Table.Both(endpoint.Address, endpoint.IPv6Address),
-                    endpoint.Mac,
-                    endpoint.Node,
-                    endpoint.Container.Length > 12 ? endpoint.Container[..12] : endpoint.Container,
-                    endpoint.NodeDead ? $"{endpoint.Health} (host dead)" : endpoint.Health,
-                })));
+                    Table.PrintFitted(output, header, endpoints.Select(Cells), dispensable: ["MAC", "CONTAINER"]);
+                }
+                else
+                {
+                    Table.Print(output, header, endpoints.Select(Cells));
+                }
+            });
         }));
         return new Command("endpoint", "Show the containers on the mesh's networks") { list };
     }
+
+    private static string[] Cells(EndpointRow endpoint) =>
+    [
+        endpoint.Network,
+        endpoint.Name,
+        Table.Both(endpoint.Address, endpoint.IPv6Address),
+        endpoint.Mac,
+        endpoint.Node,
+        endpoint.Container.Length > 12 ? endpoint.Container[..12] : endpoint.Container,
+        endpoint.NodeDead ? $"{endpoint.Health} (host dead)" : endpoint.Health,
+    ];
 }

@@ -42,12 +42,15 @@ public static class Rows
 
         PathSummary path = paths.To(view, members, member);
         bool isPlain = view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(member.Id) && new HostPaths(view).IsPlain(view.Self, member.Id);
+
+        // The view has no record of a locked-out host, and no packet goes to it.
+        bool isCutOff = member.Status != MemberStatus.Alive && !view.Nodes.ContainsKey(member.Id);
         return row with
         {
             Path = path.Kind,
             Relay = path.Relay,
             Tunnelled = path.Tunnelled,
-            Encryption = row.IsMember() ? path.DescribeEncryption() : "",
+            Encryption = row.IsMember() && !isCutOff ? path.DescribeEncryption() : "",
             RoundTripMs = path.RoundTripMs,
             PathError = path.Error,
             PathAddress = $"{PathAnswers.PlainAddress(view, members, member)}",

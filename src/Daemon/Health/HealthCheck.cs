@@ -56,6 +56,9 @@ internal sealed class HealthCheck(DaemonContext context)
     private static IEnumerable<Problem?> OfEpoch(EpochReport epoch, MembershipView members) =>
     [
         .. Rows.Epoch(epoch).Removals.Where(removal => !removal.Settled).Select(removal => EpochProblems.RemovalPending.Raise(removal.Name, removal.Describe())),
+        .. from member in members.Members.Values
+           where member.Status != MemberStatus.Left && epoch.Undecided.Contains(member.Id)
+           select EpochProblems.RemovalUndecided.Raise(member.Name, member.Name),
         epoch.Voters.Any(voter => members.Members.GetValueOrDefault(voter) is { Status: not MemberStatus.Left }) ? null : EpochProblems.NoVoters.Raise(""),
     ];
 

@@ -73,7 +73,8 @@ internal static class FirewallRemedy
             (traffic.Link is not null, $" -i {traffic.Link}", $" iifname {traffic.Link}"),
             (traffic.Port is not null, $" -p {traffic.Protocol}", ""),
             (traffic.Peer is not null, $" {option} {traffic.Peer}", $" {(traffic.IsIPv6 ? "ip6" : "ip")} {field} {traffic.Peer}"),
-            (traffic.Port is not null, $" --dport {traffic.Ports(':')}", $" {traffic.Protocol} dport {traffic.Ports('-')}"),
+            (traffic.Port is not null, $" --dport {traffic.Ports(':')}",
+                $" {traffic.Protocol} dport {traffic.Ports('-')}"),
         ];
         matches = [.. matches.Where(match => match.Applies)];
         return (others ?? "").Split(Separator, StringSplitOptions.RemoveEmptyEntries)

@@ -30,7 +30,8 @@ internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisp
             ClientConfiguration added = await clients.AddAsync(request, context.RequestAborted).ConfigureAwait(false);
             await JsonRoutes.WriteAsync(context, added, ModelJson.Default.ClientConfiguration).ConfigureAwait(false);
         };
-        routes.MapPost(ClientPaths.Local, add).Returns<ClientConfiguration>().WithMetadata(new RouteBody(typeof(ClientRequest), Example))
+        routes.MapPost(ClientPaths.Local, add).Returns<ClientConfiguration>()
+            .WithMetadata(new RouteBody(typeof(ClientRequest), Example))
             .Describe("Adds a WireGuard client to this host");
         JsonRoutes.Delete(routes, $"{ClientPaths.Local}/{{name}}", clients.RemoveAsync)
             .Describe("Removes a WireGuard client of any host", new RouteParameter("name", "The client's name", "laptop"));
@@ -38,9 +39,11 @@ internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisp
 
     private void MapReading(IEndpointRouteBuilder routes)
     {
-        JsonRoutes.Get(routes, ClientPaths.Local, ModelJson.Default.ClientRowArray, context => _clients.ListAsync(context.RequestAborted))
+        JsonRoutes.Get(routes, ClientPaths.Local, ModelJson.Default.ClientRowArray, context =>
+                _clients.ListAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with the traffic of this host's");
-        JsonRoutes.Get(routes, ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, context => ListMeshWideAsync(context.RequestAborted))
+        JsonRoutes.Get(routes, ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, context =>
+                ListMeshWideAsync(context.RequestAborted))
             .Describe("Lists the WireGuard clients of all hosts, with their traffic")
             .WithDescription("Cached: the hosts are queried at most once a second.");
     }

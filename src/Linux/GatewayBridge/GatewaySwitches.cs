@@ -41,5 +41,6 @@ public static class GatewaySwitches
     public static bool HasIpv6(NetworkNamespace host) => Sysctl.Read(host, Ipv6Off) == "0";
 
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
-    public static bool IsForwardingIpv6(NetworkNamespace host) => Sysctl.Read(host, Ipv6Forwarding) is not (null or "0");
+    public static bool IsForwardingIpv6(NetworkNamespace host) =>
+        Sysctl.Read(host, Ipv6Forwarding) is not (null or "0");
 }

@@ -37,6 +37,9 @@ public sealed record EpochReport(ulong Number, ImmutableSortedSet<NodeId> Voters
 {
     /// <summary>A removed host may be told so without ever getting the epoch that has its removal.</summary>
     public bool IsSelfRemoved { get; init; }
+
+    /// <summary>The hosts that are locked out, but whose removal no majority has decided yet.</summary>
+    public ImmutableArray<NodeId> Undecided { get; init; } = [];
 }
 
 /// <summary>The progress of a removal.</summary>

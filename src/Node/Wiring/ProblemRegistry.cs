@@ -29,7 +29,7 @@ public static class ProblemRegistry
         [
             MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
             MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
-            EpochProblems.AssertedOff,
+            EpochProblems.AssertedOff, EpochProblems.RemovalUndecided,
         ]),
         new("Bootstrap", [.. BootstrapProblems.Waiting, BootstrapProblems.NoSeedInMesh, BootstrapProblems.SecretExposed]),
         new("Underlay",
@@ -60,6 +60,7 @@ public static class ProblemRegistry
 
     public static ImmutableArray<ProblemCause> Causes { get; } =
     [
+        new(EpochProblems.RemovalUndecided, [MemberProblems.Unreachable]) { IsPerSubject = true },
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
         // Their remedy is to restart a container, which then gets no address and stays down.

@@ -34,4 +34,14 @@ public static class EpochProblems
     {
         Help = "Somebody ran `meshnet node rm --assert-off`. That host must not come back with its containers running.",
     };
+
+    public static readonly ProblemType<string> RemovalUndecided = new(
+        "removal-undecided",
+        Severity.Warning,
+        "{host} is locked out, and will be removed once a majority of the voting hosts can be reached",
+        Remedy.Inspect("meshnet node ls --all"))
+    {
+        Help = "`meshnet node rm --force` cuts a host and its containers off at once. Its addresses stay reserved "
+            + "until the removal is decided, so bring the other hosts back.",
+    };
 }

@@ -92,7 +92,11 @@ public sealed class EpochService
     internal void Request(long request, RemoveNodes asked, TokenService tokens) =>
         _removals.Request(request, asked, tokens);
 
-    public EpochReport Report() => _removals.Report() with { IsSelfRemoved = Removed is not null };
+    public EpochReport Report() => _removals.Report() with
+    {
+        IsSelfRemoved = Removed is not null,
+        Undecided = [.. _context.Admissions.LockedOut.Where(host => !_context.Epochs.IsRemoved(host))],
+    };
 
     public bool Receive(NodeId from, IWireMessage message) => _coordinator.Receive(from, message);
 

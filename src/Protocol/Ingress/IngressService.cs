@@ -32,7 +32,8 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
         .. from claimant in claimants
            where !claimant.Endpoint.HasExited
            from port in claimant.Endpoint.Record.Ingress
-           group new IngressMember(claimant.Network, claimant.Endpoint, port) by (port.Port, port.Protocol, port.Further) into asked
+           group new IngressMember(claimant.Network, claimant.Endpoint, port)
+               by (port.Port, port.Protocol, port.Further) into asked
            orderby asked.Key
            select Of(asked.Key.Protocol, asked.Key.Port, [.. asked.OrderBy(member => member.Port.Since).ThenBy(member => member.Endpoint.Id)]),
     ]);

@@ -45,7 +45,8 @@ internal static class NetworkDifferences
     private static string Text(IEnumerable<NetworkSubnet> parts) => string.Join(" and ", parts.Select(part => $"{part.Subnet} with gateway {Ipv4.ToText(part.Gateway)}"));
 
     private static IEnumerable<string> Pairs(string kind, ImmutableSortedDictionary<string, string> asked, ImmutableSortedDictionary<string, string> present) =>
-        asked.Keys.Union(present.Keys).SelectMany(key => Optional($"{kind} {Printable.Shorten(key)}", asked.GetValueOrDefault(key), present.GetValueOrDefault(key)));
+        asked.Keys.Union(present.Keys).SelectMany(key => Optional(
+            $"{kind} {Printable.Shorten(key)}", asked.GetValueOrDefault(key), present.GetValueOrDefault(key)));
 
     /// <summary>A missing value differs from the value "none".</summary>
     private static IEnumerable<string> Optional(string name, string? asked, string? present)

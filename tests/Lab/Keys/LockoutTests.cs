@@ -44,6 +44,7 @@ public sealed class LockoutTests : IAsyncLifetime
         Assert.Contains("is locked out", (await First.MeshNet("node", "rm", Stolen.Name, "--force")).Output, StringComparison.Ordinal);
 
         await Eventually.Prints("the ping is lost", () => Stolen.Exec("sh", "-c", $"! {ping}"), _ => true, TimeSpan.FromSeconds(10));
+        await Says(First, $"{Stolen.Name} is locked out, and will be removed", "status");
         _ = (await _lab.Script("start", [$"{Second.Number}", "meshnet"])).Output;
         await Says(Second, $"{Stolen.Name} (", "node", "ls");
         await Says(Second, "2 voters", "node", "ls");

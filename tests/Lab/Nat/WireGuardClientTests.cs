@@ -144,7 +144,8 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
         await Eventually.Prints("the expired client is gone", () => Nat[Other].MeshNet("client", "ls"), list => !list.Contains("guest", StringComparison.Ordinal));
 
         _ = (await Nat[Other].Docker("rm", "-f", "vault")).Output;
-        await Eventually.Prints("network rm takes it from clients", () => Nat[Other].MeshNet("network", "rm", "secret"), _ => true);
+        await Eventually.Prints(
+            "network rm takes it from clients", () => Nat[Other].MeshNet("network", "rm", "secret"), _ => true);
         await Eventually.Prints("the laptop has one network", () => Nat[Other].MeshNet("client", "ls"), list => !list.Contains("secret", StringComparison.Ordinal), s_revocation);
         await Fetches("laptop", $"c2.{Domain}", "c2");
 

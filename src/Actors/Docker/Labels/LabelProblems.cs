@@ -28,10 +28,13 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<(string container, string label, string reason)> EntryIgnored = new(
-        "label-entry-ignored", Severity.Notice, "container {container}: the label {label} {reason} (recreate it with another label)", Remedy.Fix("docker rm -f {container}"))
+        "label-entry-ignored", Severity.Notice,
+        "container {container}: the label {label} {reason} (recreate it with another label)",
+        Remedy.Inspect("docker inspect {container}"))
     {
+        MessageHasAdvice = true,
         Help = "An entry of `meshnet.allow`, `meshnet.ingress` or `meshnet.vip` is invalid and has no effect. "
-            + "Remove the container and create it again.",
+            + "Correct the label and create the container again.",
     };
 
     public static readonly ProblemType<string> IngressWithoutNetwork = new(
