@@ -67,6 +67,7 @@ public sealed class ChaosOperator(
         () => RemoveClient(AnyHost(), $"phone{round}"),
         () => Try(host, "network unexpose", network),
         () => Try(AnyHost(), "network rm", $"{Prefix}{round}"),
+        () => Try(AnyHost(), "encrypt"),
         RotateKey,
     ];
 
