@@ -1,5 +1,4 @@
 using MeshNet.Contracts;
-using MeshNet.Messages;
 
 namespace MeshNet.Daemon.Control;
 

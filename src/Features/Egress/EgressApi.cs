@@ -3,7 +3,6 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 using MeshNet.Protocol.Egress;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

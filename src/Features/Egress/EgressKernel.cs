@@ -5,7 +5,6 @@ using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
-using MeshNet.Messages;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Egress;

@@ -2,7 +2,6 @@ using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 
 namespace MeshNet.Features.Egress;
 

@@ -1,6 +1,5 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Messages;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Ingress;
 

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Random;
-
 namespace MeshNet.Protocol.Tests.Egress;
 
 public sealed class EgressListTests
