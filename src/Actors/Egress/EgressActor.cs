@@ -117,7 +117,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
                 bool isRouted = sandbox.RoutedNetwork is not null;
                 filtered.AddRange(container.Links.Select(link => new FilteredLink(link, container.Routes, isRouted)));
                 _containers = _containers.Add(container);
-                _problems.AddRange(ProblemsOf(container, sandbox, exits));
+                _problems.AddRange(ProblemsOf(container, exits));
             }
             else
             {
@@ -167,7 +167,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         where !network.Closing && EgressContainer.ListOf(network.Record) is not null
         select EgressProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
 
-    private static IEnumerable<Problem> ProblemsOf(EgressContainer container, EgressSandbox sandbox, ExitHosts exits)
+    private static IEnumerable<Problem> ProblemsOf(EgressContainer container, ExitHosts exits)
     {
         string name = container.Name;
         if (container.List.Error is { } error)
@@ -175,7 +175,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             yield return EgressProblems.Invalid.Raise(name, (name, error, EgressList.Expected));
         }
 
-        if (sandbox.FindBypass() is { } bypass)
+        if (container.Bypass is { } bypass)
         {
             yield return EgressProblems.NotEnforced.Raise(name, (name, bypass));
         }

@@ -37,11 +37,14 @@ internal sealed record EgressSandbox(ImmutableArray<EgressEndpoint> Endpoints)
             list,
             label is null ? $"the option egress of network {networks}" : $"its label {EgressList.Label}",
             AreLabelsKnown ? [.. list.Rules.SelectMany(exits.RoutesOf), .. site.DnsRoutes] : null,
-            Links);
+            Links)
+        {
+            Bypass = FindBypass(),
+        };
     }
 
     /// <returns>How the container can bypass its list; null if it cannot.</returns>
-    public string? FindBypass()
+    private string? FindBypass()
     {
         if (Endpoints.SelectMany(one => one.Links?.Foreign ?? []).FirstOrDefault() is { } link)
         {

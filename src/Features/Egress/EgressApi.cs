@@ -63,6 +63,11 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             ? (false, "its networks in the mesh are internal")
             : container?.Explain(address, wanted, status.Site) ?? (true, "it has no egress list");
         string note = status.IsDryRun && !isAllowed ? " (this host's lists are in a dry run)" : "";
+        if (!isAllowed && container?.Bypass is { } bypass)
+        {
+            note += $". But it can bypass the list, because {bypass}";
+        }
+
         string place = $"{wanted.Protocol}/{wanted.Numbers}";
         return new(networks[0].Name, endpoint.Title, $"{address}", place, isAllowed, reason + note);
     }

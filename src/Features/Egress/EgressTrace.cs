@@ -1,5 +1,7 @@
+using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Features.Ingress;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Ingress;
 
@@ -8,6 +10,8 @@ namespace MeshNet.Features.Egress;
 /// <summary>Traces a connection from a container to an address outside of the mesh's networks.</summary>
 internal sealed class EgressTrace : IFeatureTrace
 {
+    private static readonly IngressTrace s_ingress = new();
+
     public string Name => "egress";
 
     public bool TryFindAddress(MeshView view, string destination, PortRange port, out IPAddress? address)
@@ -20,13 +24,21 @@ internal sealed class EgressTrace : IFeatureTrace
     {
         if (from == TraceTarget.ThisHost
             || target.Port is not { } port
-            || EgressApi.FindOutside(view, target.Name) is not { } address
-            || IsIngress(view, address, port))
+            || EgressApi.FindOutside(view, target.Name) is not { } address)
         {
             return null;
         }
 
         EndpointView endpoint = TraceSearch.FindOne(view, from);
+        if (IsIngress(view, address, port))
+        {
+            // Where a list may forbid the connection, it is checked before the ingress port's own steps.
+            bool mayHaveList = endpoint.IsContainer && view.AttributeOf(endpoint.Owner, EgressActor.HasLists) != "";
+            return mayHaveList && s_ingress.FindEnds(view, from, target) is { } entry
+                ? entry with { Feature = Name, To = entry.To with { Name = $"{address}" } }
+                : null;
+        }
+
         TraceEnd start = TracePair.Show(view, endpoint);
         TraceEnd end = start with { Endpoint = $"{address}", Name = $"{address}" };
         return new(EgressApi.NetworksOf(view, endpoint)[0].Name, start, end) { Port = $"{port}", Feature = Name };
@@ -35,7 +47,7 @@ internal sealed class EgressTrace : IFeatureTrace
     public async Task<TraceReport> FollowAsync(TraceEnds ends, ITraceHosts hosts)
     {
         TraceEnd from = ends.From;
-        string route = EgressApi.RouteOf(from.Endpoint, ends.To.Endpoint, ends.Port!);
+        string route = EgressApi.RouteOf(from.Endpoint, ends.To.Name, ends.Port!);
         (PolicyAnswer? answer, string error) =
             await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer).ConfigureAwait(false);
         Problem? fault = answer switch
@@ -48,6 +60,12 @@ internal sealed class EgressTrace : IFeatureTrace
         if (fault is not null)
         {
             return TraceRun.Report(ends, [list], [], null);
+        }
+
+        bool isMeshHost = AddressText.Address(ends.To.Endpoint) is null;
+        if (isMeshHost)
+        {
+            return await s_ingress.FollowAsync(ends, hosts).ConfigureAwait(false);
         }
 
         // Otherwise any reader of the web page could scan the ports of a LAN.

@@ -17,7 +17,8 @@ public sealed record EgressList(ImmutableArray<EgressRule> Rules)
     public static readonly EgressList None = new([]);
 
     public static readonly string Expected = $"none, or up to {RulesMax} destinations like "
-        + "'internet tcp/443, 192.168.1.20, 10.0.0.0/24@HOST'. Domain names, and IPv6 with @, are not possible";
+        + "'internet tcp/80 tcp/443, 192.168.1.20, 10.0.0.0/24@HOST'. "
+        + "Domain names, and IPv6 with @, are not possible";
 
     /// <summary>Why the text is invalid. The list then allows nothing: the bad entry may name an exit host.</summary>
     public string? Error { get; private init; }

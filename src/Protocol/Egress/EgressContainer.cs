@@ -12,6 +12,9 @@ public sealed record EgressContainer(
     ImmutableArray<EgressRoute>? Routes,
     ImmutableArray<ContainerLink> Links)
 {
+    /// <summary>How the container can bypass its list; null if it cannot.</summary>
+    public string? Bypass { get; init; }
+
     /// <returns>Null if the network has no list. One that this version cannot parse allows nothing.</returns>
     public static EgressList? ListOf(NetworkRecord network)
     {
@@ -37,6 +40,10 @@ public sealed record EgressContainer(
             null when List.Error is { } error => (false, $"{Source} allows nothing, because {error}"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
                 + $"--label '{EgressList.Label}={new EgressList(List.Rules.Add(Missing()))}'"),
+            { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>
+                (false, $"{entry}, but exit hosts carry only IPv4"),
+            { Exit: { } exit } when address.Equals(exit.Unserved) =>
+                (false, $"{entry}, but that is the own address of {exit.Name}, which is not the internet there"),
             { IsRefused: true } => (false, $"{entry}, but none of those hosts is an exit host for this destination"),
             { Exit: { IsDead: true } exit } => (true, $"{entry}, but its exit host {exit.Name} is unreachable"),
             { Exit: { } exit } => (true, $"{entry}, and the connection leaves from {exit.Name}"),

@@ -44,7 +44,11 @@ public sealed record FilteredLink(ContainerLink Link, ImmutableArray<EgressRoute
 /// <param name="IsRefused">The rule names exit hosts, and none of them serves the traffic.</param>
 public sealed record EgressRoute(EgressRule Rule, ExitHost? Exit = null, bool IsRefused = false);
 
-public sealed record ExitHost(string Name, TransitPeer Peer, bool IsDead);
+public sealed record ExitHost(string Name, TransitPeer Peer, bool IsDead)
+{
+    /// <summary>The host's advertised address, unless it serves that by an entry other than "internet".</summary>
+    public IPAddress? Unserved { get; init; }
+}
 
 /// <summary>What the lists need to know about this host's surroundings.</summary>
 /// <param name="Local">The host's own addresses and its IPv6 LANs, which are not the internet even if public.</param>

@@ -6,7 +6,7 @@ public static class EgressProblems
         "egress-list-invalid",
         Severity.Critical,
         "container {container} may connect to nothing outside, because of its egress list: {reason}. Give {expected}",
-        Remedy.Steps("Correct the label meshnet.egress, and create the container again."));
+        Remedy.Steps("correct the label meshnet.egress, and create the container again"));
 
     public static readonly ProblemType<(string container, string reason)> NotEnforced = new(
         "egress-not-enforced",
@@ -23,19 +23,19 @@ public static class EgressProblems
         "egress-host-outdated",
         Severity.Warning,
         "{host} runs a version before 0.4.0, which cannot enforce the egress list of network {network}",
-        Remedy.Steps("Upgrade MeshNet on {host}."));
+        Remedy.Steps("upgrade MeshNet on {host}"));
 
     public static readonly ProblemType<string> NoInterlock = new(
         "egress-fails-open",
         Severity.Warning,
         "egress lists do not hold between a flush of nftables and its repair, because eBPF is unavailable: {reason}",
-        Remedy.Steps("Let the daemon load eBPF programs."));
+        Remedy.Steps("let the daemon load eBPF programs"));
 
     public static readonly ProblemType<(string container, string host, string reason)> ExitUnusable = new(
         "exit-host-unusable",
         Severity.Critical,
         "container {container} cannot connect through {host}: {reason}",
-        Remedy.Steps("Correct the list, or set egress.exit-for on {host} and restart its daemon."))
+        Remedy.Steps("correct the list, or set egress.exit-for on {host} and restart its daemon"))
     {
         Delay = TimeSpan.FromSeconds(3),
         Help = "The connections go through the entry's next exit host, or are refused. They never leave locally.",

@@ -86,7 +86,9 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
             return new([], Obstacle: "no transit link leads there");
         }
 
-        ExitHost exit = new(view.Nodes[host].Name, peer, dead.Contains(host));
+        IPAddress own = view.Nodes[host].Vtep;
+        bool servesOwn = offer.Rules.Any(rule => rule.Covers(own, [EgressRule.Only(own)]));
+        ExitHost exit = new(view.Nodes[host].Name, peer, dead.Contains(host)) { Unserved = servesOwn ? null : own };
         return new([.. offer.Rules.Select(s_ipv4.Intersect).OfType<EgressRule>()], exit);
     }
 

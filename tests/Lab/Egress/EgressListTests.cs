@@ -46,6 +46,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Office, $"docker exec mail {Whoami}", Nat[Edge].Address);
         await Eventually.Prints(
             "ingress works", () => Nat.Lab.Outside("curl", "-m", "2", $"{Nat[Edge].Address}:8025"), _ => true);
+        await Shows(Office, $"! meshnet trace mail {Nat[Edge].Address}:8025 2>&1", "is not the internet there");
         using IngressFlows inbound = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Office], "mail", 25);
         using IngressFlows outbound = await OpenFlows(Office, "mail", 2525);
         await Shell(Office, $"docker exec mail ping -c 1 -W 3 -s 4000 {Outside}");
@@ -138,6 +139,12 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, "meshnet status --json || true", "egress-list-invalid");
         await Shows(Edge, "meshnet status --json || true", "exit-host-unusable");
         await Shows(Edge, "meshnet status --json || true", "egress-not-enforced");
+        await Shows(Edge, $"! meshnet policy explain typo {Outside} 80 2>&1", "it can bypass the list");
+
+        await Serve(Edge, "apart", "-l", "meshnet.egress=none");
+        await Shows(Edge, "meshnet status || true", "container apart can bypass");
+        await Restart(Edge, "driver.policy = enforce");
+        await Shows(Edge, "meshnet status || true", "container apart can bypass");
     }
 
     [LongFact]

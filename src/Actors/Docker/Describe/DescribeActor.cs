@@ -215,7 +215,9 @@ internal sealed class DescribeActor : WorkQueueActor
         {
             ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
             IEnumerable<EngineContainer> concerned = listing.Containers.Where(container => container.Running
-                && (container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains)));
+                && (container.Labels.ContainsKey(EngineNames.NetworkLabel)
+                    || container.Labels.ContainsKey(EgressList.Label)
+                    || container.Networks.Any(ours.Contains)));
             wanted.UnionWith(concerned.Select(container => container.Id));
         }
 
@@ -321,7 +323,7 @@ internal sealed class DescribeActor : WorkQueueActor
             _stacks.Put(details, [.. ports.Take(ExposedPorts.RangesMax)], labels.Replicated);
         }
 
-        _findings.Put(details, labels);
+        _findings.Put(details, labels, IsOnMesh(details));
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);

@@ -1,18 +1,25 @@
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Reports the running containers whose labels do not all fit into their records, or seem to hold a credential.</summary>
+/// <summary>
+/// Reports the running containers whose labels do not all fit into their records, seem to hold a credential, or have an
+/// egress list that nothing enforces.
+/// </summary>
 internal sealed class LabelFindings(ProblemReporter problems)
 {
     private readonly SortedDictionary<string, Problem[]> _open = new(StringComparer.Ordinal);
 
     /// <summary>Values may be secrets, so the problems name only keys.</summary>
-    public void Put(EngineContainerDetails container, LabelSelection labels)
+    public void Put(EngineContainerDetails container, LabelSelection labels, bool isOnMesh)
     {
         string name = container.Name;
+        bool isElsewhere = !isOnMesh && container.NetworkMode != EngineNames.NoneMode;
+        bool hasIdleList = isElsewhere && container.Labels.ContainsKey(EgressList.Label);
         Problem?[] found =
         [
+            hasIdleList ? EgressProblems.NotEnforced.Raise(name, (name, "it has no mesh network of its own")) : null,
             labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
             labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
         ];
