@@ -65,10 +65,6 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 Findings = [new(new("tcp", 80, 80), "c0ffee", IngressVerdict.Idle, "does not listen")],
             }.Encode(),
             bytes => IngressRecord.Decode(bytes).Encode()),
-        new(
-            RecordKind.Attributes,
-            AttributesRecord.None.With("name", "value").Encode(),
-            bytes => AttributesRecord.Decode(bytes).Encode()),
         new(RecordKind.Bridges, new BridgesRecord([new("docker0", new Block(0xAC1E0100, 24))]).Encode(), bytes => BridgesRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Tunnel,
@@ -111,5 +107,9 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             RecordKind.VirtualIp,
             new VirtualIpRecord("web", 0x0A000009, 7, 3, IsRetired: true).Encode(),
             bytes => VirtualIpRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Attributes,
+            AttributesRecord.None.With("name", "value").Encode(),
+            bytes => AttributesRecord.Decode(bytes).Encode()),
     ];
 }
