@@ -44,7 +44,8 @@ public sealed class UpgradeTests : IAsyncLifetime
 
         foreach (LabHost host in Hosts)
         {
-            string ports = $"800{host.Number}:80,{IngressFlows.Ports(9000 + host.Number)}";
+            string flows = host.Number < 3 ? $",{IngressFlows.Ports(9000 + host.Number)}" : "";
+            string ports = $"800{host.Number}:80{flows}";
             _ = (await host.Docker(
                 "run", "-d", "--name", $"web{host.Number}", "--network", "demo", "--label", $"meshnet.ingress={ports}", "lab", "sh", "-ec", ShowClient)).Output;
         }

@@ -11,13 +11,15 @@ internal sealed class IngressFlows : IDisposable
     /// <summary>One size fits every path, one fits Ethernet but not VXLAN, and one needs fragments.</summary>
     private static readonly int[] s_sizes = [80, 1464, 4000];
 
+    private readonly Socket _listener;
     private readonly Socket _tcpClient;
     private readonly Socket _tcpServer;
     private readonly Socket _udpClient;
     private readonly Socket _udpServer;
 
-    private IngressFlows(Socket tcpClient, Socket tcpServer, Socket udpClient, Socket udpServer)
+    private IngressFlows(Socket listener, Socket tcpClient, Socket tcpServer, Socket udpClient, Socket udpServer)
     {
+        _listener = listener;
         _tcpClient = tcpClient;
         _tcpServer = tcpServer;
         _udpClient = udpClient;
@@ -40,7 +42,7 @@ internal sealed class IngressFlows : IDisposable
     public static async Task<IngressFlows> Open(string client, string server, IPEndPoint target)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
-        using Socket listener = await NamespaceSocket.OpenTcp(server);
+        Socket listener = await NamespaceSocket.OpenTcp(server);
         listener.Bind(new IPEndPoint(IPAddress.Any, target.Port));
         listener.Listen();
         Socket udpServer = await NamespaceSocket.OpenUdp(server);
@@ -49,7 +51,7 @@ internal sealed class IngressFlows : IDisposable
         await udpClient.ConnectAsync(target, limit.Token);
         Socket tcpClient = await NamespaceSocket.OpenTcp(client);
         await tcpClient.ConnectAsync(target, limit.Token);
-        IngressFlows flows = new(tcpClient, await listener.AcceptAsync(limit.Token), udpClient, udpServer);
+        IngressFlows flows = new(listener, tcpClient, await listener.AcceptAsync(limit.Token), udpClient, udpServer);
         await flows.Carry();
         return flows;
     }
@@ -79,7 +81,8 @@ internal sealed class IngressFlows : IDisposable
         _udpServer.SendTo(new byte[80], _udpClient.LocalEndPoint!);
     }
 
-    public void Dispose() => Array.ForEach([_tcpClient, _tcpServer, _udpClient, _udpServer], one => one.Dispose());
+    public void Dispose() =>
+        Array.ForEach([_listener, _tcpClient, _tcpServer, _udpClient, _udpServer], one => one.Dispose());
 
     /// <returns>The length of the reply; 0 if a datagram was lost.</returns>
     private async Task<int> Echo(int size)
