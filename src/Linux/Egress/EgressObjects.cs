@@ -1,3 +1,4 @@
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 using MeshNet.Protocol.Egress;
 using static MeshNet.Linux.Plans.KernelDeclaration;
@@ -14,7 +15,10 @@ public static class EgressObjects
     [
         Table(KernelPlace.Host, EgressRules.Table, "egress lists", EgressRules.Body(isDryRun: false)),
         Table(KernelPlace.Host, EgressRules.HoldTable, "egress lists at a container's start", EgressRules.HoldBody),
-        new(KernelPlace.Host, DeclaredKind.NftablesTable, $"{LinkRules.TablePrefix}*", "a container's egress list"),
+        Table(KernelPlace.Host, $"{LinkRules.TablePrefix}1", "a container's egress list", LinkSample()) with
+        {
+            Name = $"{LinkRules.TablePrefix}*",
+        },
         new(KernelPlace.Host, DeclaredKind.Ebpf, Interlock.Name, "egress lists after a flush of nftables"),
         Table(
             KernelPlace.Host,
@@ -23,4 +27,15 @@ public static class EgressObjects
             ExitRules.Body(s_transit, EgressList.Parse(EgressRule.Internet), EgressSite.Empty)),
         new(KernelPlace.Host, DeclaredKind.IptablesChain, ExitRules.Chain, "exit hosts"),
     ];
+
+    private static string LinkSample()
+    {
+        ExitHost exit = new("example", s_transit.Peers[0], IsDead: false);
+        ImmutableArray<EgressRule> rules = EgressList.Parse("internet tcp/25, internet").Rules;
+        ContainerLink link = new(1, TableSample.InnerLink, IsIngress: false);
+        FilteredLink filtered = new(link, [new(rules[0], exit), new(rules[1])], IsRouted: false);
+        EgressSettings settings = new(EgressList.None, IsDryRun: false);
+        EgressPlan plan = new([filtered], [], HoldsNewLinks: false, settings, EgressSite.Empty, s_transit);
+        return LinkRules.Body(filtered, plan, [EgressRule.Only(Example.Address)]);
+    }
 }

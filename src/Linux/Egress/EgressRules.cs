@@ -51,12 +51,12 @@ internal static class EgressRules
             {{EgressTag.Restore("ip6 hoplimit")}}
             meta priority set 0 accept
         }
-        chain count {
+        chain count_refusal {
             {{Count("ip")}}
             {{Count("ip6")}}
         }
         chain refuse {
-            ct state != invalid jump count
+            ct state != invalid jump count_refusal
             {{(isDryRun ? $"{EgressTag.Is(EgressVerdict.Unlisted)} goto pass" : "")}}
             {{(isDryRun ? $"{EgressTag.Is(EgressVerdict.Internet)} goto pass" : "")}}
             ct state invalid drop

@@ -50,5 +50,10 @@ public static class RangeRules
 
     public static string Match(IngressRoute route) => $"{route.Protocol} dport {route.Ports.Numbers}";
 
-    private static string Redirect(IngressRoute route) => $"{Match(route)} dnat to :{route.ProxyPort}\n";
+    /// <summary>The destination stays the same, but libnftables 0.9.8 needs one in a table of both families.</summary>
+    private static string Redirect(IngressRoute route) => $"""
+        meta nfproto ipv4 {Match(route)} dnat ip to ip daddr : {route.ProxyPort}
+        meta nfproto ipv6 {Match(route)} dnat ip6 to ip6 daddr : {route.ProxyPort}
+
+        """;
 }

@@ -22,6 +22,10 @@ public sealed class OldestLibrariesTests(DockerLab lab) : LabTest(lab)
             await Eventually.Prints("IPv6", () => Node2.In("far", "curl", "-s", "-6", "-m", "2", "server"), text => text == "hello");
             await Eventually.Prints("ingress", () => Lab.Outside("curl", "-s", "-m", "2", $"{Node1.Address}:8080"), text => text == "hello");
             await Eventually.Becomes("policy", () => Node2.In("far", "curl", "-s", "-m", "1", "server:81"), answer => !answer.Ok);
+            await Node1.RunIdle("listed", "--network", "demo", "--label", "meshnet.egress=internet tcp/80");
+            await Eventually.Prints("egress", () => Node1.In("listed", "curl", "-m", "2", "203.0.113.10"), _ => true);
+            (await Node1.In("listed", "curl", "-sS", "-m", "2", $"{Node2.Address}:8080")).Complains("(7)");
+            _ = (await Node1.Docker("rm", "-f", "listed")).Output;
             Assert.Contains("bullseye/libnftables", (await Node1.Exec("sh", "-c", "cat /proc/$(cat /run/lab/meshnet.pid)/maps")).Output, StringComparison.Ordinal);
             Assert.Matches("ok +kernel: .* nftables tables", (await Node1.Exec("env", "LD_LIBRARY_PATH=/var/cache/meshnet-lab/libraries/bullseye", "meshnet", "doctor")).Output);
             Assert.DoesNotContain("repaired", await Node1.Status(), StringComparison.Ordinal);
