@@ -149,6 +149,13 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
             return;
         }
 
+        // If both sides of a partition have rotated, this may be the only readable packet from a host that has moved.
+        if (key.IsRetired && message is KeyNews offered && offered.Key < session.KeyNews?.Key)
+        {
+            SendNewKey(arrival, opened, key);
+            return;
+        }
+
         _counters.Decoded(message.Type, bytes);
         if (TakeOwn(arrival, opened.Sender, message, key))
         {

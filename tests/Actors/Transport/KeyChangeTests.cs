@@ -68,6 +68,15 @@ public sealed class KeyChangeTests : ActorTestKit
         Use(Retired);
         Arrive(_old, Peer, News);
         ExpectMsg<Received>(received => Assert.True(received is { Message: KeyNews, IsRetired: true }));
+        Assert.Empty(_network.Sent);
+    }
+
+    [Fact]
+    public void A_member_that_announces_a_lower_key_under_a_retired_one_gets_the_higher_key()
+    {
+        Use(Retired);
+        Arrive(_old, Peer, News with { Key = _new.Id with { Fingerprint = 0 } });
+        Assert.Equal(News.Key, Assert.IsType<KeyNews>(OpenSent(_old)).Key);
     }
 
     /// <summary>R18: whatever the keys are changed to, and back.</summary>
