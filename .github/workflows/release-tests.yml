@@ -17,7 +17,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, manual, long, lab, demo, compose-lab, chaos, docker-26, docker-28, guest, arm64, simulator, simulator-nat, coincidences]
+        stage: [quick, manual, long, lab, demo, compose-lab, chaos, docker-26, docker-28, guest, arm64, simulator, simulator-nat, coincidences,
+          coincidences-nat]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -3,6 +3,8 @@ namespace MeshNet.Runner.Tests;
 /// <summary>Which of the real release stages a change to one file makes run again.</summary>
 public sealed class StageInputTests : IDisposable
 {
+    private const string Simulated = "simulator simulator-nat coincidences coincidences-nat";
+
     private readonly MockCheckout _checkout = new();
 
     public void Dispose() => _checkout.Dispose();
@@ -21,14 +23,13 @@ public sealed class StageInputTests : IDisposable
         Assert.Equal("quick manual", await RunAfterChanging("docs/guides/nat.md"));
         Assert.Equal("quick lab docker-26 docker-28", await RunAfterChanging("tests/Lab/PolicyTests.cs"));
         Assert.Equal("quick long guest", await RunAfterChanging("tests/Linux/Links/LinkTests.cs"));
-        Assert.Equal(
-            "quick long simulator simulator-nat coincidences", await RunAfterChanging("tests/Simulation/Program.cs"));
+        Assert.Equal($"quick long {Simulated}", await RunAfterChanging("tests/Simulation/Program.cs"));
         Assert.Equal("quick manual long compose-lab", await RunAfterChanging("tests/Deploy/Machine.cs"));
         Assert.Equal(
             "quick manual long lab compose-lab chaos docker-26 docker-28",
             await RunAfterChanging("tests/Lab/Command.cs"));
         Assert.Equal(all, await RunAfterChanging("src/Protocol/BackOff.cs"));
-        Assert.Equal(all, $"{await RunAfterChanging("src/Node/Program.cs")} simulator simulator-nat coincidences");
+        Assert.Equal(all, $"{await RunAfterChanging("src/Node/Program.cs")} {Simulated}");
     }
 
     private async Task<string> RunAfterChanging(params string[] files)

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2034,SC2154 # tests/release reads the lists, and lab/lib/common.sh sets $repository
 
 stages=(quick manual long lab demo compose-lab chaos docker-26 docker-28 guest arm64 simulator simulator-nat
-  coincidences)
+  coincidences coincidences-nat)
 declare -A described=(
   [quick]='format, linters and the tests that need no root, including those of the docs'
   [manual]="the manual's code blocks on real engines, and the manual in the packages"
@@ -19,6 +19,7 @@ declare -A described=(
   [simulator]='1,000 simulated histories with fresh seeds'
   [simulator-nat]='1,000 more, with hosts behind NAT'
   [coincidences]='every simulated operator command with every one and two other events'
+  [coincidences-nat]='the same, with hosts behind NAT'
 )
 
 # The files that a stage depends on. Each line is a list of git pathspecs, whose exclusions apply to that line alone.
@@ -26,7 +27,7 @@ stage_inputs() {
   # The product and its scripts are given by exclusion, so that a new directory counts for every stage.
   local product='. :!docs :!*.md :!tests :!bench :!.github :!.ci'
   case $1 in
-    simulator* | coincidences) say "$product :!src :!lab :!deploy" && say src/Actors src/Protocol src/Messages ;;
+    simulator* | coincidences*) say "$product :!src :!lab :!deploy" && say src/Actors src/Protocol src/Messages ;;
     *) say "$product" ;;
   esac
   case $1 in
@@ -38,7 +39,7 @@ stage_inputs() {
     chaos) test_support && say tests/Lab/Chaos ;;
     guest) say 'tests/run tests/lib tests/Fuzz tests/Linux tests/Guest :!tests/Guest/arm64*' ;;
     arm64) say 'tests/Guest/arm64*' ;;
-    simulator* | coincidences)
+    simulator* | coincidences*)
       say 'tests/simulate tests/Simulation tests/Deterministic :!*.md'
       say 'tests/Protocol/AdminCluster/Akka* tests/Protocol/Membership/Swim* :!*Tests.cs'
       ;;
@@ -54,7 +55,7 @@ test_support() {
 
 # Gets what a stage needs. If that fails, the stage could not run, which says nothing about MeshNet.
 prepare_stage() {
-  case $1 in simulator* | coincidences) return ;; esac
+  case $1 in simulator* | coincidences*) return ;; esac
   MESHNET_TESTS_LONG=1 ensure_packages
   case $1 in
     compose-lab) ensure_engines 28 ;;
@@ -80,7 +81,8 @@ test_stage() {
     arm64) "$run" --arm64 ;;
     simulator) simulate_fresh --nodes 3 5 9 ;;
     simulator-nat) simulate_fresh --nodes 3 4 --nat ;;
-    coincidences) "$repository/tests/simulate" --coincidences all ;;
+    coincidences) "$repository/tests/simulate" --coincidences ' flat:' ;;
+    coincidences-nat) "$repository/tests/simulate" --coincidences ' nat:' ;;
   esac
 }
 
