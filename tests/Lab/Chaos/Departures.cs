@@ -7,6 +7,7 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
 
     private readonly HashSet<LabHost> _leaving = [];
     private readonly List<(LabHost Host, string Id)> _stopped = [];
+    private readonly HashSet<(LabHost Host, string Id)> _unconfirmed = [];
 
     public Task Begin(LabHost host)
     {
@@ -15,11 +16,12 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
     }
 
     /// <summary>A leave that a fault has interrupted cannot be undone, so it is repeated until it succeeds.</summary>
-    public async Task Continue(LabHost host)
+    /// <returns>True if the host has left now, even if no other host can confirm it.</returns>
+    public async Task<bool> Continue(LabHost host)
     {
         if (!_leaving.Contains(host))
         {
-            return;
+            return false;
         }
 
         string[] running = await LinesOf(host.Docker("ps", "-q"));
@@ -37,6 +39,24 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
         if (leave.Ok)
         {
             _leaving.Remove(host);
+        }
+
+        if (leave.Stderr.Split("run 'meshnet node rm ") is [_, var advice])
+        {
+            _unconfirmed.Add((host, advice.Split(' ')[0]));
+            return true;
+        }
+
+        return leave.Ok;
+    }
+
+    /// <summary>Removes the former identities that a leave named, because a join during a fault may fail to.</summary>
+    public async Task RemoveUnconfirmed()
+    {
+        foreach ((LabHost host, string id) in _unconfirmed)
+        {
+            await Eventually.Prints(
+                $"{id} is removed", () => host.MeshNet("node", "rm", id, "--assert-off"), _ => true, Timeout);
         }
     }
 

@@ -50,6 +50,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             await Eventually.Becomes($"host {host} is in the mesh again", () => JoinAgain(host), joined => joined, Healed);
         }
 
+        await departures.RemoveUnconfirmed();
         await departures.StartStopped();
         journal.Write("all faults undone");
     }
@@ -74,7 +75,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
     private async Task<bool> JoinAgain(int number)
     {
         LabHost host = lab.Hosts[number - 1];
-        await departures.Continue(host);
+        bool hasLeft = await departures.Continue(host);
         CommandResult status = await host.MeshNet("status");
         if (!troubles.Removed.Contains(number))
         {
@@ -82,8 +83,8 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
         }
 
         // A join that was tried in vain has left the host without any mesh.
-        bool mayJoin = status.Ok && new[] { "was removed from the mesh", "not in a mesh" }.Any(text => status.Stdout.Contains(text, StringComparison.Ordinal));
-        if (!mayJoin)
+        string[] signs = ["this host was removed from the mesh (", "this host is not in a mesh"];
+        if (!hasLeft && !signs.Any(text => status.Stdout.Contains(text, StringComparison.Ordinal)))
         {
             return false;
         }
@@ -94,7 +95,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             string line = (await through.MeshNet("token")).Stdout;
             CommandResult join = await host.Exec(Timeout, ["meshnet", "join", "--token", "-", through.Address], line);
             journal.Write($"{host.Name}: {(join.Ok ? join.Stdout : join.Stderr).Trim()}");
-            if (join.Ok)
+            if (join.Ok && join.Stdout.StartsWith("joined", StringComparison.Ordinal))
             {
                 string[] running = (await host.Docker("ps", "-q")).Lines;
                 if (running.Length > 0)
