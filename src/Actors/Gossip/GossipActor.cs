@@ -187,15 +187,18 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             Timers.StartSingleTimer(nameof(Tick), new Tick(), GossipPace.IdleTickInterval(_setup.Settings));
         }
 
-        DismissFailedJoiners();
+        DismissAbsentMembers();
         if (_setup.Health.TryAgain(_setup.Store, Now))
         {
             _log.Info("the state database is writable again");
         }
     }
 
-    /// <summary>A joiner that was killed or partitioned could not announce its leave. During churn it is more likely to be slow.</summary>
-    private void DismissFailedJoiners()
+    /// <summary>
+    /// A host that was killed or partitioned while it joined or left could not announce that it is gone. During churn
+    /// it is more likely to be slow.
+    /// </summary>
+    private void DismissAbsentMembers()
     {
         if (Now < _nextDismissal || Pace.IsChurning(Now))
         {
@@ -203,9 +206,9 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         _nextDismissal = Now + DismissInterval;
-        foreach (Member member in (_members?.Members.Values ?? []).Where(member => member.Status == MemberStatus.Dead && _machine.NeverJoined(member.Id)))
+        foreach (Member member in (_members?.Members.Values ?? []).Where(member => member.Status == MemberStatus.Dead && _machine.IsNoMember(member.Id)))
         {
-            _setup.Membership.Tell(new DismissJoiner(member.Id));
+            _setup.Membership.Tell(new DismissMember(member.Id));
         }
     }
 
@@ -433,6 +436,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     {
         Addresses = _machine.AddressUse,
         IsJoining = _machine.IsJoining,
+        IsLeaving = _machine.IsLeaving,
+        HasLeft = _machine.Replicas.HasLeft(_machine.Self),
         IsLeftOut = _machine.IsLeftOut,
         Unreadable = _machine.Unreadable,
     };

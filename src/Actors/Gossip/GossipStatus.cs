@@ -25,6 +25,15 @@ public sealed record GossipStatus(
     /// <summary>This host has not received the mesh's state yet, and the others do not depend on it.</summary>
     public bool IsJoining { get; init; }
 
+    /// <summary>A leave has begun. It goes on after its command has failed, and cannot be undone.</summary>
+    public bool IsLeaving { get; init; }
+
+    /// <summary>The leave has handed everything to another host, so this host's state may be erased.</summary>
+    public bool HasLeft { get; init; }
+
+    /// <summary>This host can be a member again only under a new id.</summary>
+    public bool IsOut => Removed || HasLeft;
+
     /// <summary>The others have changed to a key that was not made for this host.</summary>
     public bool IsLeftOut { get; init; }
 

@@ -66,7 +66,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
             Execute(_swim.Leave(Now));
         });
         Receive<ForgetMember>(forget => Execute(_swim.Forget(Now, forget.Id)));
-        Receive<DismissJoiner>(dismiss => Execute(_swim.Dismiss(Now, dismiss.Id)));
+        Receive<DismissMember>(dismiss => Execute(_swim.Dismiss(Now, dismiss.Id)));
         Receive<ChangeAddress>(change => Execute(_swim.Readdress(Now, change.Address)));
         Receive<ChangeReach>(change => Execute(_swim.ChangeReach(Now, change.Reach)));
         Receive<GetRoundTrips>(_ => Sender.Tell(_swim.RoundTrips));

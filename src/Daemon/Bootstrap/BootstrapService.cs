@@ -203,12 +203,12 @@ internal sealed class BootstrapService : IAsyncDisposable
         return [];
     }
 
-    /// <summary>One round of a member. A host that is still joining, removed or quarantined stays silent.</summary>
+    /// <summary>One round of a member. A host that is joining, out of the mesh or quarantined stays silent.</summary>
     private async Task<ImmutableArray<Problem>> WatchAsync(RunningMesh mesh, SecretFile secret, CancellationToken stop)
     {
         try
         {
-            if (_presence.Rows.IsErasable || await _presence.GossipAsync(stop).ConfigureAwait(false) is not { Removed: false, Quarantine: null })
+            if (_presence.Rows.IsErasable || await _presence.GossipAsync(stop).ConfigureAwait(false) is not { IsOut: false, Quarantine: null })
             {
                 _exchange.Use(null);
                 return _memberProblems = [];

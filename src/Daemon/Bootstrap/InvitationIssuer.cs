@@ -169,9 +169,12 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     }
 
     private async Task<JoinSecret> KeyAsync(CancellationToken cancellation) =>
-        await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { Removed: false } && !_presence.Rows.IsErasable
+        await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { IsOut: false } && !_presence.Rows.IsErasable
             ? await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)
-            : throw ControlException.Conflict("this host is still joining its mesh or was removed from it, so it cannot invite others: use a member", RefusalCode.NotReady);
+            : throw ControlException.Conflict(
+                "this host is still joining its mesh, has left or was removed, so it cannot invite others: "
+                + "use a member",
+                RefusalCode.NotReady);
 
     private bool Receive(IPEndPoint source, ReadOnlySpan<byte> packet)
     {

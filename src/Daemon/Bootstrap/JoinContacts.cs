@@ -4,6 +4,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Addresses;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Daemon.Bootstrap;
 
@@ -47,6 +48,13 @@ internal static class JoinContacts
         ImmutableArray<SeedName> names = Parse(text);
         bool isNew = Remember(presence, text, log);
         mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
+
+        // The addresses are called all the same, because a leave needs another host to finish.
+        if ((await presence.GossipAsync(cancellation).ConfigureAwait(false)).IsLeaving)
+        {
+            throw ControlException.Conflict($"{MeshProblems.LeaveUnfinished.Message}, then join", RefusalCode.NotReady);
+        }
+
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
         return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
             ? $"{joined}. It now looks for other hosts of the mesh at "

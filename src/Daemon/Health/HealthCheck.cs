@@ -49,6 +49,7 @@ internal sealed class HealthCheck(DaemonContext context)
     private static IEnumerable<Problem?> OfStore(GossipStatus gossip) =>
     [
         gossip.Quarantine is { } reason ? (gossip.Removed ? MeshProblems.Removed : MeshProblems.Quarantined).Raise("", reason) : null,
+        gossip is { IsLeaving: true, Quarantine: null } ? MeshProblems.LeaveUnfinished.Raise("") : null,
         gossip.StoreError is { } error ? MeshProblems.StoreUnwritable.Raise("", error) : null,
         .. gossip.Unreadable,
     ];

@@ -55,13 +55,13 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
     }
 
-    /// <returns>This host's former id, if the mesh had removed it; otherwise empty. Null if it is in that mesh already.</returns>
+    /// <returns>This host's former id, if it was still stored; else empty. Null if it is a member already.</returns>
     public async Task<string?> JoinAsync(JoinCommand command, CancellationToken interrupted)
     {
         bool needsToken = command.Token.Length > 0 || presence.Inside is null;
         (JoinToken? token, Invitation? invitation) = needsToken ? ParseCredential(command.Token) : default;
         ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
-        if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { Removed: false } gossip)
+        if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { IsOut: false } gossip)
         {
             if (gossip.Quarantine is null && (!needsToken || mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster)))
             {
@@ -73,7 +73,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
         if (!needsToken)
         {
-            throw ControlException.BadRequest("this host was removed from its mesh, so it needs a token: paste the line that 'meshnet token' prints on a host of the mesh");
+            throw ControlException.BadRequest(
+                "this host has left or was removed from its mesh, so it needs a token: "
+                + "paste the line that 'meshnet token' prints on a host of the mesh");
         }
 
         await UseExternalAsync(command.AdvertiseExternal, interrupted).ConfigureAwait(false);
@@ -166,7 +168,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         {
             IPEndPoint contact = contacts[next];
             UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact.Address);
-            former += await ForgetIfRemovedAsync(interrupted).ConfigureAwait(false);
+            former += await ForgetIfOutAsync(interrupted).ConfigureAwait(false);
             RefuseInside();
             try
             {
@@ -195,10 +197,10 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         }
     }
 
-    /// <summary>A removed host joins with a new identity, and may safely assert that its former one is off (R22).</summary>
-    private async Task<string> ForgetIfRemovedAsync(CancellationToken cancellation)
+    /// <summary>A host that has left or was removed gets a new id, and may assert that the old one is off (R22).</summary>
+    private async Task<string> ForgetIfOutAsync(CancellationToken cancellation)
     {
-        if (presence.Inside is not { } mesh || !(await presence.GossipAsync(cancellation).ConfigureAwait(false)).Removed)
+        if (presence.Inside is not { } mesh || !(await presence.GossipAsync(cancellation).ConfigureAwait(false)).IsOut)
         {
             return "";
         }

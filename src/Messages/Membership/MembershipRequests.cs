@@ -24,8 +24,8 @@ public sealed record MoveAdmin(AdminPosition Place);
 /// <summary>To membership: an epoch has removed this node; nothing under its id is accepted ever again (R12).</summary>
 public sealed record ForgetMember(NodeId Id);
 
-/// <summary>To membership: this dead member never finished its join, so it counts as having left. If it is alive, it refutes that.</summary>
-public sealed record DismissJoiner(NodeId Id);
+/// <summary>To membership: this dead member counts as having left. If it is alive, it refutes that.</summary>
+public sealed record DismissMember(NodeId Id);
 
 /// <summary>To membership: answer with the <see cref="MembershipView"/>. Its changes are published on the event stream.</summary>
 public sealed record GetMembershipView;

@@ -32,7 +32,7 @@ public static class ProblemRegistry
         [
             MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
             MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
-            EpochProblems.AssertedOff, EpochProblems.RemovalUndecided,
+            EpochProblems.AssertedOff, EpochProblems.RemovalUndecided, MeshProblems.LeaveUnfinished,
         ]),
         new("Bootstrap", [.. BootstrapProblems.Waiting, BootstrapProblems.NoSeedInMesh, BootstrapProblems.SecretExposed]),
         new("Underlay",
@@ -69,6 +69,7 @@ public static class ProblemRegistry
         // Their remedy is to restart a container, which then gets no address and stays down.
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),
+        new(MeshProblems.LeaveUnfinished, RefusedByMesh),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),
         new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost]),
         // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.

@@ -69,7 +69,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         }
     }
 
-    /// <summary>A dead member never finished its join.</summary>
+    /// <summary>A dead member never finished its join, or could not announce its leave.</summary>
     public void DeclareLeft(NodeId id)
     {
         if (context.Table.TryGet(id, out MemberEntry entry) && entry.IsLost)

@@ -132,7 +132,7 @@ public sealed class Swim
         _context.Raise(new MembershipEvent.Forgotten(id));
     });
 
-    /// <inheritdoc cref="DismissJoiner"/>
+    /// <inheritdoc cref="DismissMember"/>
     public IReadOnlyList<SwimEffect> Dismiss(TimeSpan now, NodeId id) => Run(now, () => _rules.DeclareLeft(id));
 
     /// <summary>A probe for the caller to send, outside of failure detection: no ack is expected here.</summary>

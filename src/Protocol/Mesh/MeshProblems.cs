@@ -24,6 +24,17 @@ public static class MeshProblems
         Help = "This host was removed from the mesh. Join again, then restart its containers.",
     };
 
+    public static readonly ProblemType<NoValues> LeaveUnfinished = new(
+        "leave-unfinished",
+        Severity.Critical,
+        "this host has begun to leave the mesh, which cannot be undone: run 'meshnet leave' to finish",
+        Remedy.Fix("meshnet leave"))
+    {
+        MessageHasAdvice = true,
+        Help = "A leave has timed out, was interrupted, or is still running. No container can start on the mesh's "
+            + "networks here. The host can join again afterwards.",
+    };
+
     public static readonly ProblemType<string> StoreUnwritable = new(
         "store-unwritable", Severity.Critical, "{error}", Remedy.Inspect("journalctl -u meshnet -p warning"))
     {

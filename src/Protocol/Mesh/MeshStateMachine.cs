@@ -105,6 +105,9 @@ public sealed class MeshStateMachine
     /// <summary>This node has not synced yet, and peers do not depend on it.</summary>
     public bool IsJoining => _join.IsPending;
 
+    /// <summary>This node has begun to leave, or has left.</summary>
+    public bool IsLeaving => _leaving.IsLeaving;
+
     /// <inheritdoc cref="KeyService.IsLeftOut"/>
     public bool IsLeftOut => _keys.IsLeftOut;
 
@@ -218,9 +221,10 @@ public sealed class MeshStateMachine
         _echo.Follow(identity, quarantine);
     }
 
-    /// <summary>Whether membership knows a node only from an unfinished join. False until this node has synced.</summary>
-    public bool NeverJoined(NodeId node) =>
-        !IsJoining && View.IsSynced && _context.Epochs.Current is not null && Replicas.Log(node)?.Entry(RecordKey.Node) is null && !_context.Epochs.IsVoter(node);
+    /// <summary>Whether a node has left, or never finished its join. False until this node has synced.</summary>
+    public bool IsNoMember(NodeId node) =>
+        !IsJoining && View.IsSynced && _context.Epochs.Current is not null
+        && Replicas.Log(node)?.Entry(RecordKey.Node)?.Value is null && !_context.Epochs.IsVoter(node);
 
     /// <param name="waited">How long ago the packet arrived.</param>
     public void Receive(NodeId from, IWireMessage message, TimeSpan now, TimeSpan waited = default)

@@ -60,6 +60,43 @@ public sealed class RemovalTests : IAsyncLifetime
         Assert.Contains("small", (await Node3.MeshNet("network", "ls")).Output);
     }
 
+    [LongTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_host_whose_leave_timed_out_says_so_and_can_join_again(bool rotatesKey)
+    {
+        _ = (await Node3.CreateNetwork("kept")).Output;
+        await Eventually.Prints("three voters", () => Node3.MeshNet("node", "ls"), Has("3 voters"));
+        _ = (await _lab.Script("cut", ["3"])).Output;
+        (await Node3.Exec(Booting, ["meshnet", "leave"])).Complains("this host is leaving");
+        Assert.Contains("run 'meshnet leave' to finish", await Node3.Status(), StringComparison.Ordinal);
+        (await Node3.Join()).Complains("run 'meshnet leave' to finish");
+
+        _ = (await _lab.Script("heal", [])).Output;
+        await Eventually.Becomes(
+            "node 3 has left",
+            async () => (await Node3.MeshNet("network", "create", "refused")).Stderr,
+            Has("to come back, run 'meshnet join'"),
+            Booting);
+        (await Node3.MeshNet("token", "create")).Complains("cannot invite others");
+        if (rotatesKey)
+        {
+            _ = (await Node1.MeshNet("key", "rotate")).Output;
+            await Eventually.Becomes("node 3 is shut out", Node1.Status, Has("2 alive"), Booting);
+        }
+
+        string line = (await Node1.MeshNet("token")).Output;
+        CommandResult join = await Node3.Exec(Booting, ["meshnet", "join", "--token", "-", Node1.Address], line);
+        Assert.StartsWith("joined", join.Output, StringComparison.Ordinal);
+        await Node1.RunIdle("stayed", "--network", "kept");
+        await ClusterOracle.Agrees(_lab.Hosts);
+        _ = (await Node3.Docker("run", "--rm", "--network", "kept", "lab", "ping", "-c", "1", "stayed")).Output;
+        await Eventually.Becomes("the former identity is gone", Node1.Status, Has("3 alive of 3"), Booting);
+        Assert.DoesNotContain("problem:", await Node1.Status(), StringComparison.Ordinal);
+
+        static Func<string, bool> Has(string part) => text => text.Contains(part, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_host_that_answers_is_removed_by_force_only_and_serves_everything_again_when_it_has_joined_and_done_what_the_status_says()
     {

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Gossip;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
 
@@ -6,6 +7,8 @@ namespace MeshNet.Node.Tests.Lifecycle;
 /// <summary>A join that a script runs on every host, any number of times.</summary>
 public sealed class RepeatedJoinTests : DaemonTest
 {
+    private static readonly GossipStatus Leaving = new(true, null, false, 0, 3, 4, null) { IsLeaving = true };
+
     [Fact]
     public async Task A_join_to_the_mesh_that_the_host_is_in_changes_nothing()
     {
@@ -17,6 +20,32 @@ public sealed class RepeatedJoinTests : DaemonTest
 
         Assert.Single(_world.Node.Asked.OfType<JoinCluster>());
         Assert.Empty(_world.Node.Asked.OfType<RemoveNodes>());
+    }
+
+    [Fact]
+    public async Task A_host_that_is_still_handing_over_its_addresses_keeps_its_state_and_is_told_to_finish()
+    {
+        await using NodeDaemon daemon = _world.Start();
+        await daemon.JoinAsync(Join, default);
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => Leaving;
+
+        await Fails(daemon.JoinAsync(Join, default), "run 'meshnet leave' to finish, then join");
+
+        Assert.Single(_world.Node.Asked.OfType<JoinCluster>());
+    }
+
+    [Fact]
+    public async Task A_host_whose_leave_ended_after_its_command_joins_in_place_of_its_former_identity()
+    {
+        await using NodeDaemon daemon = _world.Start();
+        await daemon.JoinAsync(Join, default);
+        string former = (await daemon.StatusAsync(default)).NodeId;
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => Leaving with { HasLeft = true };
+
+        Assert.StartsWith("joined", await daemon.JoinAsync(Join, default), StringComparison.Ordinal);
+
+        Assert.Equal(former, Assert.Single(_world.Node.Asked.OfType<RemoveNodes>().SelectMany(one => one.Nodes)));
+        Assert.NotEqual(former, (await daemon.StatusAsync(default)).NodeId);
     }
 
     [Fact]
