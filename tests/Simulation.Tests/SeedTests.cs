@@ -49,6 +49,7 @@ public sealed class SeedTests
     [InlineData(1891775881, 9)] // Four hosts join through a removed one, and reach only each other.
     [InlineData(3799147578, 3, true)] // No rollback is injected that loses a grant of which only some hosts know.
     [InlineData(439965254, 5)] // Both sides of a partition rotate the key, and the hosts with the lower one move.
+    [InlineData(3736696872, 3, true)] // No host is told to leave before it has received the mesh's state.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();
