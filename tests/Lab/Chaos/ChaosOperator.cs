@@ -45,6 +45,16 @@ public sealed class ChaosOperator(
 
         await _ingress.CheckAndCleanUp(timeout);
         await Eventually.Becomes("all that the operator made is gone", RemoveRest, left => left == 0, timeout);
+        await Task.WhenAll(hosts.Where(host => troubles.WasEverRemoved(host.Number)).Select(RemoveStaleNetworks));
+    }
+
+    /// <summary>Docker keeps a network that ended while its host was out of the mesh, and status says so.</summary>
+    private static async Task RemoveStaleNetworks(LabHost host)
+    {
+        foreach (string name in (await host.Networks()).Where(one => one.StartsWith(Prefix, StringComparison.Ordinal)))
+        {
+            await host.Docker("network", "rm", name);
+        }
     }
 
     private static async Task<string[]> List(LabHost host, string kind) =>
