@@ -11,7 +11,8 @@ dotnet_root() {
     /usr/local/share/dotnet ${SUDO_USER:+"$(eval echo "~$SUDO_USER")/.dotnet"} "${HOME:-/root}/.dotnet"; do
     if [ -n "$candidate" ] && [ -x "$candidate/dotnet" ] && [ -d "$candidate/shared" ]; then
       echo "$candidate"
-      return
+      # In an EXIT trap, a bare return gives the script's exit code.
+      return 0
     fi
   done
   die "no dotnet found: install the .NET 10 SDK, or set DOTNET_ROOT to its directory"

@@ -15,6 +15,17 @@ public sealed class AbortTests : IDisposable
     }
 
     [Fact]
+    public async Task The_labs_are_removed_although_an_earlier_step_of_the_clean_up_fails()
+    {
+        _checkout.Override("""stop_compiler() { false; }; remove_labs() { echo removed >>"$SPECIMEN_RUNS"; }""");
+
+        CommandResult run = await _checkout.Run("flaky last crash", []);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal("removed", _checkout.Runs[^1]);
+    }
+
+    [Fact]
     public async Task A_retry_that_crashes_recovers_nothing() =>
         (await _checkout.Run("flaky last crash-in-retry", [])).EndsWith(1, "1 retried", "8 passed, 1 failed, 0 skipped");
 
