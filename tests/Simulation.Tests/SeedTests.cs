@@ -50,6 +50,7 @@ public sealed class SeedTests
     [InlineData(3799147578, 3, true)] // No rollback is injected that loses a grant of which only some hosts know.
     [InlineData(439965254, 5)] // Both sides of a partition rotate the key, and the hosts with the lower one move.
     [InlineData(3736696872, 3, true)] // No host is told to leave before it has received the mesh's state.
+    [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet, and cannot report it.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -17,7 +17,8 @@ internal sealed class KeyOperator(World world, Workload workload)
         foreach (Host host in world.Members.Where(host => host.Parts is not null).ToArray())
         {
             string advice = Report(host).Error?.Message ?? "";
-            if (advice.Contains("meshnet reset --force", StringComparison.Ordinal) || (advice.Length > 0 && NeverGotState(host)))
+            bool hasFailedToJoin = NeverGotState(host) && (advice.Length > 0 || IsLeftOut(host));
+            if (advice.Contains("meshnet reset --force", StringComparison.Ordinal) || hasFailedToJoin)
             {
                 // The machine is set up anew, and what it was ends.
                 workload.RemoveForGood(host);
@@ -56,9 +57,15 @@ internal sealed class KeyOperator(World world, Workload workload)
 
     private static KeyReport Report(Host host) => host.Ask<KeyReport>(host.Parts!.Mesh, GetKeyReport.Instance);
 
+    private static bool SeesLeftOut(Host seenBy, Host host) =>
+        Report(seenBy).Hosts.Any(row => row.Node == host.Id && row.Progress == KeyProgress.LeftOut);
+
+    private bool IsLeftOut(Host host) =>
+        world.Members.Any(other => other.Parts is not null && SeesLeftOut(other, host));
+
     /// <summary>A locked-out host and those that it still reaches, which cannot tell their lockout from a partition. A host that is alone must report it itself.</summary>
     private Host[]? LockedOutGroup(Host seenBy) => world.Members
-        .Where(host => host.Parts is not null && Report(seenBy).Hosts.Any(row => row.Node == host.Id && row.Progress == KeyProgress.LeftOut))
+        .Where(host => host.Parts is not null && SeesLeftOut(seenBy, host))
         .Select(ReachedBy)
         .FirstOrDefault(group => group.Length > 1 && !group.Intersect(ReachedBy(seenBy)).Any());
 
