@@ -76,9 +76,12 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
         await CreateNetworkEverywhere(Brim.Name, "--subnet", Brim.Subnet);
         int each = (BrimAddresses - 1) / Hosts.Count;
         await Task.WhenAll(Hosts.SelectMany(host => Enumerable.Range(1, each).Select(number =>
-            host.RunIdle(ContainerWorker.KeeperOn(host.Number, number), "--network", Brim.Name, "--restart", "always"))));
+            RunKeeper(host, ContainerWorker.KeeperOn(host.Number, number)))));
         return each * Hosts.Count;
     }
+
+    private static async Task RunKeeper(LabHost host, string name) =>
+        await host.RunIdle(name, "--network", Brim.Name, "--restart", "always");
 
     /// <summary>Whatever was done to them. What containerd has of one that a dockerd was killed over, an operator has to take away.</summary>
     private async Task EveryKeeperRuns(int keepers)
@@ -104,7 +107,12 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
                     ctr -a /run/docker/containerd/containerd.sock -n moby task rm -f $(docker inspect {keeper} |
                       jq -r '.[0].Id')
                     """);
-                _ = await host.Docker("start", keeper);
+                if (Refusals.IsStranded((await host.Docker("start", keeper)).Stderr))
+                {
+                    // The task has outlived containerd's record of its container, so ctr cannot remove it either.
+                    _ = (await host.Docker("rm", "-f", keeper)).Output;
+                    await RunKeeper(host, keeper);
+                }
             }
         }
     }
