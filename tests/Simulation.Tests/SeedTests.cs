@@ -51,6 +51,8 @@ public sealed class SeedTests
     [InlineData(439965254, 5)] // Both sides of a partition rotate the key, and the hosts with the lower one move.
     [InlineData(3736696872, 3, true)] // No host is told to leave before it has received the mesh's state.
     [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet, and cannot report it.
+    [InlineData(1210139299, 3)] // A user's network is served in place of a mirror, and gets containers at once.
+    [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -199,7 +199,25 @@ internal sealed class Rest(World world)
 
     /// <summary>The host's user has created it again with another definition while other hosts still use the old one, and the host reports that.</summary>
     private static bool IsRedefined(Host host, string network) =>
-        ProblemBoard.Of(host.System!).Reported.Any(problem => problem.Type.Code == DockerProblems.NetworkRedefined.Code && problem.Subject == network);
+        Reports(host, DockerProblems.NetworkRedefined.Code, network);
+
+    private static bool Reports(Host host, string code, string network) =>
+        ProblemBoard.Of(host.System!).Reported.Any(problem => problem.Type.Code == code && problem.Subject == network);
+
+    /// <summary>
+    /// A user's network that was served in place of the mirror (ADR 35) cannot be removed while it has containers.
+    /// The host must report that.
+    /// </summary>
+    private static bool IsTakenByAnotherName(Host host, MeshView view, NetworkView network) =>
+        host.Engine.Networks.Values
+            .Where(engine => view.Bindings.GetValueOrDefault(engine.Id) == network.Id && !engine.Attachments.IsEmpty)
+            .Any(engine => Reports(host, DockerProblems.NetworkNotEvicted.Code, engine.Name));
+
+    /// <summary>The loser of a name conflict keeps its containers (R16), and is no second copy of the winner.</summary>
+    private static bool IsLoserInUse(MeshView view, EngineNetwork engine) =>
+        !engine.Attachments.IsEmpty
+        && view.Bindings.TryGetValue(engine.Id, out NetworkId id)
+        && view.Networks.GetValueOrDefault(id) is { NameLoses: true };
 
     private static string? FindMissingMirror(Host host)
     {
@@ -211,9 +229,10 @@ internal sealed class Rest(World world)
             EngineNetwork[] named = [.. host.Engine.Networks.Values.Where(engine => engine.Name == network.Record.Name)];
             bool isMirrored = named.Any(engine => view.Bindings.GetValueOrDefault(engine.Id) == network.Id);
             bool isInTheWay = named.Any(engine => !engine.Attachments.IsEmpty) || IsRedefined(host, network.Record.Name);
+            isInTheWay |= IsTakenByAnotherName(host, view, network);
 
             // A reported redefinition takes no containers, and stays beside an old copy that has some.
-            bool isSurplus = named.Length > 1
+            bool isSurplus = named.Count(engine => !IsLoserInUse(view, engine)) > 1
                 && named.Any(engine => engine.Attachments.IsEmpty && (view.Bindings.ContainsKey(engine.Id) || !IsRedefined(host, engine.Name)));
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
