@@ -122,7 +122,8 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     private List<string> DescribeDeparted(RemovalTarget target)
     {
-        string left = $"{target.Name} has left the mesh already";
+        string name = target.Name == context.Table.NameOf(context.Self) ? $"the former {target.Name}" : target.Name;
+        string left = $"{name} has left the mesh already";
         if (!context.Admissions.IsOn)
         {
             return [$"{left}, and needs no removal", "to lock it out, run 'meshnet key rotate'"];

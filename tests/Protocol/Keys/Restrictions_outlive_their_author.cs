@@ -122,6 +122,22 @@ public sealed class Restrictions_outlive_their_author
         Assert.Equal(!isReplacement, mesh.Report(0).Exposures.Any(problem => problem.Type == KeyProblems.RemovedHasSecret));
     }
 
+    [Fact]
+    public void A_host_that_joins_again_after_its_leave_is_not_told_that_it_is_locked_out_itself()
+    {
+        LockoutMesh mesh = new(3);
+        string former = mesh.Cluster.Machine(2).View.Self.ToString();
+        mesh.Cluster.Send(2, LeaveMesh.Instance);
+        mesh.Pass(10);
+        mesh.Cluster.Stop(2);
+        mesh.Describe(1, record => record with { Name = "host3" });
+
+        long removal = mesh.Cluster.Send(1, new RemoveNodes([former], AssertOff: true) { IsReplacement = true });
+        mesh.Pass(10);
+
+        Assert.StartsWith("the former host3 has left", Text(mesh, removal), StringComparison.Ordinal);
+    }
+
     private static string Text(LockoutMesh mesh, long request) =>
         Assert.IsType<NodesRemoved>(mesh.Cluster.Answer(request)).Text;
 }
