@@ -53,6 +53,7 @@ public sealed class SeedTests
     [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet, and cannot report it.
     [InlineData(1210139299, 3)] // A user's network is served in place of a mirror, and gets containers at once.
     [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
+    [InlineData(2371272287, 3, true)] // Two networks share a subnet, and an engine refuses the mirror of one of them.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

@@ -23,12 +23,13 @@ public sealed class ExpectedMirrors(MeshContext context)
 
     public void Expect(long request, ExpectMirror asked)
     {
-        if (context.Table.Network(asked.Network) is not { Closing: false })
+        if (context.Table.Network(asked.Network) is not { Closing: false } network)
         {
             context.Outbox.Refuse(request, "the network was removed from the mesh a moment ago", RefusalCode.Missing);
             return;
         }
 
+        EndOthersWithSubnetOf(network);
         _removed.Remove(asked.Network);
         if (_expected.Add(asked.Network))
         {
@@ -63,6 +64,21 @@ public sealed class ExpectedMirrors(MeshContext context)
         foreach (NetworkId network in _expected.Union(_removed).Where(id => context.Table.Network(id) is not { Closing: false }).ToArray())
         {
             End(network);
+        }
+    }
+
+    /// <summary>
+    /// Networks that share a subnet are created one after the other. One whose creation failed is still expected, and
+    /// would be given the engine's calls for the next.
+    /// </summary>
+    private void EndOthersWithSubnetOf(NetworkView next)
+    {
+        foreach (NetworkView other in _expected.Select(context.Table.Network).OfType<NetworkView>().ToArray())
+        {
+            if (other.Id != next.Id && other.Record.Prefixes.Intersect(next.Record.Prefixes).Any())
+            {
+                End(other.Id);
+            }
         }
     }
 

@@ -31,6 +31,22 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
     }
 
     [Fact]
+    public void Two_networks_that_share_only_their_IPv6_subnet_are_made_one_after_the_other()
+    {
+        Ipv6Subnet shared = new((UInt128)0xfd << 120, 64);
+        NetworkView demo = Mesh.Network(Demo, "demo");
+        NetworkView other = Mesh.Network(Mesh.Net(8), "other", "10.60.0.0/24");
+        _mirror.Observe(Mesh.Empty
+            .With(demo with { Record = demo.Record with { Ipv6 = shared } })
+            .With(other with { Record = other.Record with { Ipv6 = shared } }));
+
+        MirrorStep first = Assert.Single(_mirror.Begin(Now));
+        _mirror.Failed(first, "the name is taken", Now);
+
+        Assert.NotEqual(first.Name, Assert.Single(_mirror.Begin(Now)).Name);
+    }
+
+    [Fact]
     public void A_network_made_by_a_user_is_announced()
     {
         _mirror.Observe(Mesh.Empty);

@@ -65,6 +65,29 @@ public sealed class Mirrors_are_expected
         Assert.Single(cluster.Machine(1).View.Networks);
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    public void A_mirror_that_Docker_refused_is_not_mistaken_for_the_next_one_with_its_subnet(int refused, int next)
+    {
+        StateMachineCluster cluster = new(3);
+        cluster.CutBetween([0], [1, 2]);
+        NetworkId[] networks =
+            [cluster.MakeNetwork(0, "one", SameSubnet.Pool), cluster.MakeNetwork(1, "two", SameSubnet.Pool)];
+        cluster.Heal();
+        cluster.Pass(TimeSpan.FromSeconds(3));
+
+        cluster.Ask<Acknowledged>(2, new ExpectMirror(networks[refused]));
+        cluster.Ask<Acknowledged>(2, new ExpectMirror(networks[next]));
+        cluster.Stop(2);
+        cluster.Start(cluster.Nodes[2]);
+        PoolGranted pool = cluster.Ask<PoolGranted>(2, SameSubnet);
+        Assert.Equal(networks[next], cluster.Ask<NetworkBound>(2, Bind(pool)).Network);
+
+        cluster.Mirror(2, "retried", networks[refused]);
+        Assert.Equal(networks[refused], cluster.Machine(2).View.Bindings["engine-2-retried"]);
+    }
+
     private void Restart()
     {
         _cluster.Stop(1);

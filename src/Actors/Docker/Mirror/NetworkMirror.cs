@@ -239,7 +239,11 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
     /// them up.
     /// </summary>
     private bool IsSubnetBusy(MirrorStep step) => step is MirrorStep.Create { Spec: var wanted }
-        && _attempts.Values.Any(attempt => attempt.Running is MirrorStep.Create { Spec: var running } && running.Ipv4Subnets.Intersect(wanted.Ipv4Subnets).Any());
+        && _attempts.Values.Any(other => other.Running is MirrorStep.Create create && ShareSubnet(create.Spec, wanted));
+
+    private static bool ShareSubnet(EngineNetworkSpec one, EngineNetworkSpec other) =>
+        one.Ipv4Subnets.Intersect(other.Ipv4Subnets).Any()
+        || (one.Ipv6Subnet.Length > 0 && one.Ipv6Subnet == other.Ipv6Subnet);
 
     /// <summary>The networks that may need a step, by key, each with a function that computes its current step.</summary>
     private IEnumerable<(string Key, Func<MirrorStep?> Wanted)> Unmatched() =>
