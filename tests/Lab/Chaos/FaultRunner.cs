@@ -27,6 +27,12 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             }
 
             last = step.At;
+            if (TakesOutTooMany(step.Action))
+            {
+                journal.Write($"fault skipped: {step.Action}, because other hosts have not joined again");
+                continue;
+            }
+
             journal.Write($"fault: {step.Action}");
             await Do(step.Action);
             journal.Write($"fault done: {step.Action}");
@@ -54,6 +60,13 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
         await departures.StartStopped();
         journal.Write("all faults undone");
     }
+
+    /// <summary>
+    /// The plan assumes that each rejoin succeeds, which a cut can prevent. If half of the voters are then locked out,
+    /// the mesh has no majority until an operator uses <c>--assert-off</c>.
+    /// </summary>
+    private bool TakesOutTooMany(ChaosAction action) =>
+        action is Remove or Leave && troubles.Removed.Count >= ChaosPlan.OffMax(lab.Hosts.Count);
 
     /// <summary>Any other host will do. One without a majority locks the host out, and completes the removal later.</summary>
     private async Task RemoveHost(int target)
