@@ -3,23 +3,22 @@ namespace MeshNet.Actors.GatewayBridge;
 /// <summary>Candidate subnets for a gateway bridge: the private ranges (RFC 1918) of Docker's default pools.</summary>
 internal static class GatewaySubnets
 {
-    /// <summary>What Docker would choose from by itself, in its order: 172.18.0.0/16 … 172.31.0.0/16, 192.168.0.0/20 ….</summary>
-    public static IEnumerable<Block> ForEngine()
-    {
-        for (uint second = 18; second < 32; second++)
-        {
-            yield return new((172u << 24) | (second << 16), 16);
-        }
+    /// <summary>A bridge has at most 1,023 ports, so 4,096 addresses are plenty.</summary>
+    private const byte PrefixLength = 20;
 
-        foreach (Block block in Parts(new((192u << 24) | (168u << 16), 16), 20))
-        {
-            yield return block;
-        }
-    }
+    /// <summary>
+    /// Compose files and installers fix subnets from 172.16 to 172.30, and LANs have the low ones of 192.168. So
+    /// 172.31.128.0/17 and 192.168.224.0/19 come first, then the rest of both ranges.
+    /// </summary>
+    private static readonly ImmutableArray<Block> s_ranges =
+        [new(0xAC1F8000, 17), new(0xC0A8E000, 19), new(0xAC100000, 12), new(0xC0A80000, 16)];
 
-    /// <summary>From the opposite end, in blocks of 4,096 addresses: a host rarely runs more containers.</summary>
+    /// <summary>Leaves the first candidate to MeshNet's bridge, which may be created at the same moment.</summary>
+    public static IEnumerable<Block> ForEngine() => ForOurs().Skip(1);
+
+    /// <summary>Each range from its end, which Docker's own networks reach last.</summary>
     public static IEnumerable<Block> ForOurs() =>
-        Parts(new((172u << 24) | (16u << 16), 12), 20).Reverse().Concat(Parts(new((192u << 24) | (168u << 16), 16), 20).Reverse());
+        s_ranges.SelectMany(range => new AddressPool(range, PrefixLength).Subnets(fromEnd: true)).Distinct();
 
     /// <summary>The first candidate that overlaps nothing, or null.</summary>
     public static Block? Choose(IEnumerable<Block> candidates, IReadOnlyCollection<Block> taken)
@@ -56,15 +55,5 @@ internal static class GatewaySubnets
         }
 
         return wanted;
-    }
-
-    private static IEnumerable<Block> Parts(Block whole, byte prefixLength)
-    {
-        Block part = new(whole.Start, prefixLength);
-        for (ulong count = whole.Size / part.Size; count > 0; count--)
-        {
-            yield return part;
-            part = new((uint)(part.Start + part.Size), prefixLength);
-        }
     }
 }

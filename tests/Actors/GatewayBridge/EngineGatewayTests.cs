@@ -32,12 +32,12 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void Dockers_gateway_bridge_is_made_at_once_with_a_subnet_that_collides_with_nothing()
     {
-        _kernel.HostRoutes.Add(Cidr("172.18.4.0/24"));
+        _kernel.HostRoutes.Add(Cidr("172.31.230.0/24"));
 
         Publish(Mesh.WithNetwork(new(7), "other", 7));
         RunUntilIdle();
 
-        Assert.Equal([Cidr("172.19.0.0/16")], _engine.Created);
+        Assert.Equal([Cidr("172.31.208.0/20")], _engine.Created);
         Assert.Empty(Problems);
     }
 
@@ -176,7 +176,7 @@ public sealed class EngineGatewayTests : ActorTestKit
         Publish(Mesh);
         RunUntilIdle();
 
-        Assert.Equal([Cidr("172.18.0.0/16")], _engine.Created);
+        Assert.Equal([Cidr("172.31.224.0/20")], _engine.Created);
     }
 
     [Fact]

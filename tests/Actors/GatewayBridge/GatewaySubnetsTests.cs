@@ -4,14 +4,12 @@ namespace MeshNet.Actors.Tests.GatewayBridge;
 
 public sealed class GatewaySubnetsTests
 {
-    [Fact]
-    public void Docker_has_the_first_of_its_own_pools_that_overlaps_nothing()
-    {
-        Assert.Equal(Cidr("172.18.0.0/16"), GatewaySubnets.Choose(GatewaySubnets.ForEngine(), []));
-        Assert.Equal(
-            Cidr("172.20.0.0/16"),
-            GatewaySubnets.Choose(GatewaySubnets.ForEngine(), [Cidr("172.18.5.0/24"), Cidr("172.19.0.0/16"), Cidr("10.0.0.0/8")]));
-    }
+    [Theory]
+    [InlineData("172.17.0.0/16", "172.31.224.0/20")]
+    [InlineData("172.31.230.0/24", "172.31.208.0/20")]
+    [InlineData("172.31.0.0/16", "192.168.240.0/20")]
+    public void Dockers_avoids_the_subnets_that_people_fix(string taken, string chosen) =>
+        Assert.Equal(Cidr(chosen), GatewaySubnets.Choose(GatewaySubnets.ForEngine(), [Cidr(taken)]));
 
     [Fact]
     public void Ours_comes_from_the_other_end_of_the_space()
