@@ -1,4 +1,5 @@
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Actors.MeshNode;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Diagnostics.Doctor;
@@ -29,6 +30,10 @@ public static class GatewayFeature
         Status = (report, answers) => report with { Published = [.. Published(answers)] },
         Kernel = GatewayObjects.Declare,
     };
+
+    public static readonly Feature Mtu = new(host => FeatureActor.Of(
+        "egress-mtu",
+        (_, parts) => new EgressMtuActor(host.Processes, new EgressMtu(host.Gateway.Namespace).KeepAsync, parts.Mesh)));
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []

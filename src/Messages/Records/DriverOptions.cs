@@ -42,7 +42,7 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
         "mtu", "com.docker.network.driver.mtu",
         text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int mtu) && mtu is >= MtuMin and <= MtuMax ? text : null,
         $"a number of bytes from {MtuMin} to {MtuMax}",
-        $"The containers' MTU, {MtuMin} to {MtuMax}. The default and upper limit is what the underlay carries.");
+        $"The containers' MTU, also outbound, {MtuMin} to {MtuMax}. The default and upper limit is what the underlay carries.");
 
     public static readonly DriverOption Multicast = new(
         "multicast", "meshnet.multicast", Flag, "true or false", "`true` carries broadcast and multicast across hosts. Default: `false`.");

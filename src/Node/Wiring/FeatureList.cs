@@ -25,6 +25,7 @@ public static class FeatureList
     [
         DriverFeature.Overlays,
         GatewayFeature.Egress,
+        GatewayFeature.Mtu,
         DnsFeature.Names,
         HostSubnetsFeature.Routes,
         EgressFeature.Lists,

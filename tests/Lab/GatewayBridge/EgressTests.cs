@@ -45,4 +45,33 @@ public sealed class EgressTests(DockerLab lab) : LabTest(lab)
         _ = (await Node1.In("test1", "ping", "-c", "1", "-W", "2", "test2")).Output;
         Assert.False((await Node1.In("test1", "ping", "-c", "1", "-W", "1", "203.0.113.10")).Ok);
     }
+
+    [Fact]
+    public async Task The_mtu_option_covers_outbound_traffic_also_after_Docker_has_rewritten_the_routes()
+    {
+        await CreateNetworkEverywhere("narrow", "-o", "com.docker.network.driver.mtu=1300");
+        await Node1.RunIdle("plugin", "--network", "narrow");
+        await Node1.RunIdle("labelled", "--network", "none", "--label", "meshnet.network=narrow");
+        await AreLimited();
+
+        _ = (await Node1.Docker("network", "connect", "bridge", "plugin")).Output;
+        _ = (await Node1.Docker("network", "disconnect", "bridge", "plugin")).Output;
+        _ = (await Node1.Docker("restart", "-t", "0", "labelled")).Output;
+        await AreLimited();
+
+        // The oracle knows only the default MTU.
+        await Lab.Clear();
+
+        Task AreLimited() => Task.WhenAll(IsLimited("plugin"), IsLimited("labelled"));
+
+        async Task IsLimited(string container)
+        {
+            string sandbox = await Node1.NetworkNamespaceOf(container);
+            await Eventually.Prints(
+                $"the route of {container} to the outside has the MTU",
+                () => Command.Run("nsenter", [$"--net={sandbox}", "ip", "route", "get", "203.0.113.10"]),
+                route => route.Contains("mtu 1300", StringComparison.Ordinal));
+            _ = (await Node1.In(container, "ping", "-c", "1", "-W", "5", "-s", "1400", "203.0.113.10")).Output;
+        }
+    }
 }
