@@ -6,7 +6,7 @@ namespace MeshNet.Actors.Driver;
 /// </summary>
 /// <param name="Own">This host's underlay address.</param>
 /// <param name="Members">In the order of their bytes.</param>
-public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Members)
+public sealed record UnderlayGuard(IPAddress Own, ValueArray<IPAddress> Members)
 {
     /// <summary>Keep existing entries until the replica is synced: they may be members whose records were lost here.</summary>
     public bool KeepsUnknown { get; init; }
@@ -14,10 +14,10 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
     /// <summary>
     /// The hosts that must not send in clear, whose addresses <see cref="KeepsUnknown"/> does not keep.
     /// </summary>
-    public ImmutableArray<IPAddress> Forbidden { get; init; } = [];
+    public ValueArray<IPAddress> Forbidden { get; init; } = [];
 
     /// <summary>The hosts whose path carries less than containers may send, with its MTU.</summary>
-    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+    public ValueArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
 
     /// <inheritdoc cref="HostPaths.OtherSource"/>
     public IPAddress? OtherSource { get; init; }
@@ -36,12 +36,6 @@ public sealed record UnderlayGuard(IPAddress Own, ImmutableArray<IPAddress> Memb
             OtherSource = new HostPaths(view).OtherSource,
         }
         : null;
-
-    public bool Equals(UnderlayGuard? other) =>
-        other is not null && Own.Equals(other.Own) && KeepsUnknown == other.KeepsUnknown && Members.AsSpan().SequenceEqual(other.Members.AsSpan())
-            && Forbidden.SequenceEqual(other.Forbidden) && Narrow.SequenceEqual(other.Narrow) && Equals(OtherSource, other.OtherSource);
-
-    public override int GetHashCode() => HashCode.Combine(Own, Members.Length, KeepsUnknown);
 
     private static IEnumerable<IPAddress> RequiringEncryption(MeshView view)
     {

@@ -42,7 +42,7 @@ public sealed record IngressBackend(string Id, int ProcessId, ImmutableArray<Ing
 public sealed record IngressLocation(uint? Address, string Error = "")
 {
     /// <summary>Empty unless its IPv6 egress leads through this host.</summary>
-    public ImmutableArray<Ipv6Listener> Listeners { get; init; } = [];
+    public ValueArray<Ipv6Listener> Listeners { get; init; } = [];
 
     /// <summary>Null if the container is unreachable.</summary>
     public IngressContainer? Container { get; init; }
@@ -51,15 +51,7 @@ public sealed record IngressLocation(uint? Address, string Error = "")
     public string? LinkObstacle { get; init; }
 
     /// <summary>A finding for each port that the container is not known to serve.</summary>
-    public ImmutableArray<IngressFinding> Findings { get; init; } = [];
-
-    public bool Equals(IngressLocation? other) => other is not null
-        && (Address, Error) == (other.Address, other.Error)
-        && (Container, LinkObstacle) == (other.Container, other.LinkObstacle)
-        && Findings.SequenceEqual(other.Findings)
-        && Listeners.SequenceEqual(other.Listeners);
-
-    public override int GetHashCode() => Address.GetHashCode();
+    public ValueArray<IngressFinding> Findings { get; init; } = [];
 }
 
 /// <summary>Whether this host's kernel can forward IPv6 clients.</summary>

@@ -14,16 +14,10 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMt
     public IPAddress? Joined { get; init; }
 
     /// <summary>The interface's other static addresses. They may be floating IPs, so this host never moves to them.</summary>
-    public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
+    public ValueArray<IPAddress> Secondaries { get; init; } = [];
 
     /// <summary>This host is behind NAT. Nobody sends to its address unasked, so it can move to whichever interface has the default route.</summary>
     public bool FollowsRoute { get; init; }
-
-    public bool Equals(LastUnderlay? other) =>
-        other is not null && ToString() == other.ToString() && Paths == other.Paths && Equals(Joined, other.Joined) && Secondaries.SequenceEqual(other.Secondaries)
-        && FollowsRoute == other.FollowsRoute;
-
-    public override int GetHashCode() => Address.GetHashCode();
 
     public override string ToString() =>
         $"{Address}{Separator}{LinkName}" + (Paths?.Smallest is { } mtu ? string.Create(CultureInfo.InvariantCulture, $"{Separator}{mtu}") : "");

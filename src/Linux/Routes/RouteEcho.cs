@@ -74,8 +74,8 @@ internal sealed class RouteEcho
         RouteHeader header = _header with { DestinationLength = 32, Table = 0, Protocol = RTPROT_MESHNET };
         List<Part> parts =
         [
-            new(RTA_TABLE, BitConverter.GetBytes(table)),
-            new(RTA_DST, destination.GetAddressBytes()),
+            new(RTA_TABLE, [.. BitConverter.GetBytes(table)]),
+            new(RTA_DST, [.. destination.GetAddressBytes()]),
             .. _attributes.Where(part => part.Type is not (RTA_TABLE or RTA_DST or RTA_PRIORITY or RTA_NH_ID or RTA_MULTIPATH)),
         ];
         List<byte[]> hops = LiveNextHops(Find(RTA_MULTIPATH));
@@ -83,7 +83,7 @@ internal sealed class RouteEcho
         {
             // The kernel lists a route with one next hop in this form.
             header.Flags = only[2];
-            parts.Add(new(RTA_OIF, only[4..NextHopBytes]));
+            parts.Add(new(RTA_OIF, [.. only[4..NextHopBytes]]));
             foreach (NetlinkAttribute attribute in new AttributeReader(only.AsSpan(NextHopBytes)))
             {
                 parts.Add(Part.Of(attribute));
@@ -111,14 +111,14 @@ internal sealed class RouteEcho
             request.Structure(_header);
             foreach (Part attribute in _attributes)
             {
-                request.Attribute(attribute.Type, attribute.Data);
+                request.Attribute(attribute.Type, attribute.Data.AsSpan());
             }
 
             using (request.Nested(RTA_METRICS))
             {
                 foreach (Part metric in _metrics)
                 {
-                    request.Attribute(metric.Type, metric.Data);
+                    request.Attribute(metric.Type, metric.Data.AsSpan());
                 }
 
                 if (mtu is { } limit)
@@ -165,14 +165,11 @@ internal sealed class RouteEcho
         return mtu;
     }
 
-    private byte[]? Find(ushort type) => _attributes.FirstOrDefault(part => part.Type == type).Data;
+    private byte[]? Find(ushort type) =>
+        _attributes.Where(part => part.Type == type).Select(part => part.Data.ToArray()).FirstOrDefault();
 
-    private readonly record struct Part(ushort Type, byte[] Data)
+    private readonly record struct Part(ushort Type, ValueArray<byte> Data)
     {
-        public static Part Of(in NetlinkAttribute attribute) => new(attribute.Type, attribute.Data.ToArray());
-
-        public bool Equals(Part other) => Type == other.Type && Data.AsSpan().SequenceEqual(other.Data);
-
-        public override int GetHashCode() => Type;
+        public static Part Of(in NetlinkAttribute attribute) => new(attribute.Type, [.. attribute.Data]);
     }
 }

@@ -5,16 +5,16 @@ namespace MeshNet.Messages;
 /// <param name="Own">The bridges that it exports.</param>
 /// <param name="Others">The bridges that other hosts export, in host order.</param>
 /// <param name="Hosts">The underlay addresses of the other hosts that have a plain path.</param>
-public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> Own, ImmutableArray<RemoteBridge> Others, ImmutableArray<IPAddress> Hosts)
+public sealed record BridgePlan(NodeRecord Self, ValueArray<ExportedBridge> Own, ValueArray<RemoteBridge> Others, ValueArray<IPAddress> Hosts)
 {
     /// <summary>The networks in routed mode.</summary>
-    public ImmutableArray<RoutedNetwork> Networks { get; init; } = [];
+    public ValueArray<RoutedNetwork> Networks { get; init; } = [];
 
     /// <summary>The hosts without a plain path. No route leads to their address, even if it is in this host's subnet: it may be another site's.</summary>
-    public ImmutableArray<NodeRecord> Tunnelled { get; init; } = [];
+    public ValueArray<NodeRecord> Tunnelled { get; init; } = [];
 
     /// <summary>Those of them that the tunnel's transit link leads to, with their address on it.</summary>
-    public ImmutableArray<(NodeRecord Host, IPAddress Address)> Transit { get; init; } = [];
+    public ValueArray<(NodeRecord Host, IPAddress Address)> Transit { get; init; } = [];
 
     /// <summary>The stored view may lack the latest remote containers, so their routes stay (ADR 61).</summary>
     public bool KeepsUnknown { get; init; }
@@ -61,13 +61,6 @@ public sealed record BridgePlan(NodeRecord Self, ImmutableArray<ExportedBridge> 
         || view.Networks.ChangedSince(last.Networks).Any(id => RoutedNetwork.IsRouted(view.Networks.GetValueOrDefault(id) ?? last.Networks[id]));
 
     public bool IsEmpty => Own.IsEmpty && Others.IsEmpty && Networks.IsEmpty;
-
-    public bool Equals(BridgePlan? other) =>
-        other is not null && Self == other.Self && Own.SequenceEqual(other.Own) && Others.SequenceEqual(other.Others) && Hosts.SequenceEqual(other.Hosts)
-            && Networks.SequenceEqual(other.Networks) && Tunnelled.SequenceEqual(other.Tunnelled) && Transit.SequenceEqual(other.Transit)
-            && KeepsUnknown == other.KeepsUnknown;
-
-    public override int GetHashCode() => HashCode.Combine(Self, Own.Length, Others.Length, Hosts.Length);
 }
 
 /// <summary>A bridge that another host exports.</summary>

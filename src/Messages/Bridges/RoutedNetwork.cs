@@ -2,7 +2,7 @@ namespace MeshNet.Messages;
 
 /// <summary>One subnet of a routed network. Every host has routes to its containers, even a host that runs none of them.</summary>
 /// <param name="Parts">The blocks that hold other hosts' containers.</param>
-public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<RoutedPart> Parts)
+public sealed record RoutedNetwork(string Name, Block Subnet, ValueArray<RoutedPart> Parts)
 {
     /// <summary>False if <see cref="Subnet"/> only numbers the network's IPv6 addresses.</summary>
     public bool HasIpv4 { get; init; }
@@ -72,11 +72,6 @@ public sealed record RoutedNetwork(string Name, Block Subnet, ImmutableArray<Rou
         int lower = endpoints.Count(entry => block.Lower.Contains(entry.Address));
         return Divide(block.Lower, endpoints[..lower]).Concat(Divide(block.Upper, endpoints[lower..]));
     }
-
-    public bool Equals(RoutedNetwork? other) =>
-        other is not null && Name == other.Name && Subnet == other.Subnet && HasIpv4 == other.HasIpv4 && Ipv6 == other.Ipv6 && Parts.AsSpan().SequenceEqual(other.Parts.AsSpan());
-
-    public override int GetHashCode() => HashCode.Combine(Name, Subnet, Parts.Length);
 }
 
 /// <summary>A part of a network's subnet whose containers are all on one host.</summary>

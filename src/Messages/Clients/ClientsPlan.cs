@@ -2,32 +2,22 @@ namespace MeshNet.Messages;
 
 /// <summary>The desired kernel state for this host's WireGuard clients.</summary>
 /// <param name="Denied">The addresses in their networks that are no container's: gateways, hosts and clients. Sorted.</param>
-public sealed record ClientsPlan(ImmutableArray<PlannedClient> Clients, ImmutableArray<IPAddress> Denied)
+public sealed record ClientsPlan(ValueArray<PlannedClient> Clients, ValueArray<IPAddress> Denied)
 {
     /// <summary>IPv6's minimum. With WireGuard's overhead it fits mobile networks, PPPoE and most other tunnels.</summary>
     public const int Mtu = 1280;
-
-    public bool Equals(ClientsPlan? other) => other is not null && Clients.SequenceEqual(other.Clients) && Denied.SequenceEqual(other.Denied);
-
-    public override int GetHashCode() => HashCode.Combine(Clients.Length, Denied.Length);
 }
 
 /// <param name="Links">Its endpoints whose veth exists.</param>
 /// <param name="Resolver">Numbers its DNS server, which the clients with the same networks share.</param>
-public sealed record PlannedClient(ClientRecord Record, ImmutableArray<ClientLink> Links, byte Resolver)
+public sealed record PlannedClient(ClientRecord Record, ValueArray<ClientLink> Links, byte Resolver)
 {
     /// <summary>The client's addresses in removed networks, unless something else has them now.</summary>
-    public ImmutableArray<FormerAddress> Former { get; init; } = [];
+    public ValueArray<FormerAddress> Former { get; init; } = [];
 
     /// <summary>The addresses that the device may send from.</summary>
     public IEnumerable<IPAddress> Addresses =>
         Links.SelectMany(link => link.Addresses).Concat(Former.Select(former => former.Address));
-
-    public bool Equals(PlannedClient? other) =>
-        other is not null && (Record, Resolver) == (other.Record, other.Resolver)
-        && Links.SequenceEqual(other.Links) && Former.SequenceEqual(other.Former);
-
-    public override int GetHashCode() => Record.GetHashCode();
 }
 
 /// <summary>A client's endpoint on one network.</summary>

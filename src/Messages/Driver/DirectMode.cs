@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 /// <param name="LinkName">This host's interface on the L2 segment; null if it has none.</param>
 /// <param name="Mac">That interface's MAC.</param>
 /// <param name="Peers">The hosts of the network's other containers, in the order of their ids, tunnelled ones last.</param>
-public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray<DirectPeer> Peers)
+public sealed record DirectMode(string? LinkName, MacAddress Mac, ValueArray<DirectPeer> Peers)
 {
     /// <param name="reached">The hosts of the network's other containers that have a plain path, each with its address on that path.</param>
     /// <param name="tunnelled">The others. Their routes are not looked up: another site may use this host's subnet.</param>
@@ -31,11 +31,6 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ImmutableArray
 
     /// <summary>The MACs of the peers that have one, by underlay address. Their direct packets are accepted, whichever path we use to them.</summary>
     public Dictionary<IPAddress, MacAddress> PeerMacs() => Peers.Where(peer => peer.Mac is not null).ToDictionary(peer => peer.Vtep, peer => peer.Mac!.Value);
-
-    public bool Equals(DirectMode? other) =>
-        other is not null && LinkName == other.LinkName && Mac == other.Mac && Peers.AsSpan().SequenceEqual(other.Peers.AsSpan());
-
-    public override int GetHashCode() => HashCode.Combine(LinkName, Mac, Peers.Length);
 }
 
 /// <summary>A host of a network in direct mode.</summary>

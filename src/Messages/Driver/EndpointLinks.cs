@@ -9,13 +9,7 @@ public sealed record OverlayLink(EndpointId Endpoint, uint Address, MacAddress M
     public string Name => OverlayLinks.NameOf(Endpoint);
 
     /// <summary>The traffic that the container's policy allows besides replies; null: everything.</summary>
-    public ImmutableArray<AllowEntry>? AllowEntries { get; init; }
-
-    public bool Equals(OverlayLink? other) =>
-        other is not null && (Endpoint, Address, Mac, AllowEntries is null) == (other.Endpoint, other.Address, other.Mac, other.AllowEntries is null)
-            && (AllowEntries ?? []).SequenceEqual(other.AllowEntries ?? []);
-
-    public override int GetHashCode() => Endpoint.GetHashCode();
+    public ValueArray<AllowEntry>? AllowEntries { get; init; }
 }
 
 /// <summary>A veth of ours whose one end is a port of an overlay's bridge, as the kernel has it.</summary>

@@ -2,7 +2,7 @@ namespace MeshNet.Messages;
 
 /// <summary>Where a container may connect: "internet@edge1+edge2 tcp/25, 192.168.1.20 tcp/445", or "none".</summary>
 /// <param name="Rules">The first rule that matches a packet decides. The narrowest come first.</param>
-public sealed record EgressList(ImmutableArray<EgressRule> Rules)
+public sealed record EgressList(ValueArray<EgressRule> Rules)
 {
     public const string Label = "meshnet.egress";
 
@@ -59,11 +59,6 @@ public sealed record EgressList(ImmutableArray<EgressRule> Rules)
         IEnumerable<EgressRule?> common = Rules.SelectMany(rule => other.Rules.Select(rule.Intersect));
         return new([.. common.OfType<EgressRule>().Distinct().Take(RulesMax)]) { Error = Error ?? other.Error };
     }
-
-    public bool Equals(EgressList? other) =>
-        other is not null && Error == other.Error && Rules.SequenceEqual(other.Rules);
-
-    public override int GetHashCode() => Rules.Length;
 
     public override string ToString() => Rules.IsEmpty ? "none" : string.Join(", ", Rules);
 

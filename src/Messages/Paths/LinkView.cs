@@ -10,10 +10,10 @@ public sealed record LocalUnderlay
     public IPAddress? Own { get; init; }
 
     /// <summary>Every address of this host.</summary>
-    public ImmutableArray<SubnetAddress> Addresses { get; init; } = [];
+    public ValueArray<SubnetAddress> Addresses { get; init; } = [];
 
     /// <summary>Those that other hosts may try beside the advertised one.</summary>
-    public ImmutableArray<IPAddress> Published { get; init; } = [];
+    public ValueArray<IPAddress> Published { get; init; } = [];
 
     /// <inheritdoc cref="PathsRecord.Relays"/>
     public bool Relays { get; init; } = true;
@@ -30,12 +30,6 @@ public sealed record LocalUnderlay
 
     /// <summary>Whether it is in one of this host's subnets.</summary>
     public bool IsOnLink(IPAddress address) => Addresses.Any(own => own.Subnet.Contains(address));
-
-    public bool Equals(LocalUnderlay? other) =>
-        other is not null && (Relays, Punches, ClearText) == (other.Relays, other.Punches, other.ClearText) && Equals(Own, other.Own)
-            && Addresses.SequenceEqual(other.Addresses) && Published.SequenceEqual(other.Published);
-
-    public override int GetHashCode() => HashCode.Combine(Addresses.Length, Relays, Punches);
 }
 
 /// <summary>What the link probes have found out about this host's paths.</summary>

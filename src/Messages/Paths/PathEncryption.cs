@@ -24,7 +24,7 @@ public sealed record EncryptionRecord(EncryptionStage Stage)
 /// <summary>A host's settings on paths in clear. Those of either end apply to a pair, so that both ends derive the same answer.</summary>
 /// <param name="EncryptsAll">None of its paths may be in clear.</param>
 /// <param name="Trusted">Public subnets that count as private.</param>
-public sealed record ClearTextPolicy(bool EncryptsAll, ImmutableArray<IPNetwork> Trusted)
+public sealed record ClearTextPolicy(bool EncryptsAll, ValueArray<IPNetwork> Trusted)
 {
     /// <limit of="Hosts" beyond="the settings are refused">Entries in <c>overlay.trusted-subnets</c></limit>
     public const int TrustedMax = 32;
@@ -32,10 +32,6 @@ public sealed record ClearTextPolicy(bool EncryptsAll, ImmutableArray<IPNetwork>
     public static readonly ClearTextPolicy Default = new(EncryptsAll: false, []);
 
     public bool Trusts(IPAddress address) => LocalUnderlay.IsPrivate(address) || Trusted.Any(subnet => subnet.Contains(address));
-
-    public bool Equals(ClearTextPolicy? other) => other is not null && EncryptsAll == other.EncryptsAll && Trusted.SequenceEqual(other.Trusted);
-
-    public override int GetHashCode() => HashCode.Combine(EncryptsAll, Trusted.Length);
 
     internal void Write(WireWriter writer)
     {

@@ -2,16 +2,12 @@ namespace MeshNet.Messages;
 
 /// <summary>The part of a member's claim that says how to send gossip to it.</summary>
 /// <param name="Relays">The open members that forward gossip to it; empty if it is open itself.</param>
-public sealed record Reach(Inbound Inbound, ImmutableArray<NodeId> Relays)
+public sealed record Reach(Inbound Inbound, ValueArray<NodeId> Relays)
 {
     /// <summary>The second takes over without a pause when the first fails.</summary>
     public const int RelaysMax = 2;
 
     public static readonly Reach Open = new(Inbound.Open, []);
-
-    public bool Equals(Reach? other) => other is not null && Inbound == other.Inbound && Relays.AsSpan().SequenceEqual(other.Relays.AsSpan());
-
-    public override int GetHashCode() => HashCode.Combine(Inbound, Relays.Length);
 
     public void Write(WireWriter writer)
     {

@@ -6,7 +6,7 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="Address">This host's.</param>
 /// <param name="Vtep">Its advertised address.</param>
-public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArray<TransitPeer> Peers)
+public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<TransitPeer> Peers)
 {
     /// <summary>Both ends of a hop must agree on this number, also across versions.</summary>
     /// <limit of="Hosts" beyond="a hop in clear goes to the other host's own port, and hides the client's address">Hosts among which ingress keeps the client's address</limit>
@@ -73,12 +73,6 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ImmutableArr
     }
 
     public bool CarriesIpv6(bool isTunnel) => HasIpv6 && LinkMtu(isTunnel) >= Ipv6MtuMin;
-
-    public bool Equals(TransitPlan? other) =>
-        other is not null && Address.Equals(other.Address) && Vtep.Equals(other.Vtep) && Equals(OtherSource, other.OtherSource) && HasIpv6 == other.HasIpv6
-        && Peers.SequenceEqual(other.Peers);
-
-    public override int GetHashCode() => HashCode.Combine(Address, Peers.Length);
 
     /// <summary>A peer's zone follows from its address, so that it stays the same as other hosts come and go.</summary>
     private static ImmutableArray<TransitPeer> WithZones(ImmutableArray<TransitPeer> peers)

@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 /// <param name="Own">The host's address inside the tunnel, to which other hosts' overlays send.</param>
 /// <param name="Port">The UDP port of its device.</param>
 /// <param name="Mtu">The tunnel's MTU, in bytes.</param>
-public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
+public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ValueArray<WireGuardPeer> Peers)
 {
     /// <summary>Peers that are not in the plan stay: until the replica is synced, they may be members.</summary>
     public bool KeepsUnknown { get; init; }
@@ -16,22 +16,13 @@ public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ImmutableAr
     public bool Relays { get; init; }
 
     /// <summary>The destinations whose path has a smaller MTU than the device.</summary>
-    public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
+    public ValueArray<(IPAddress Destination, int Mtu)> Narrow { get; init; } = [];
 
     /// <summary>Null while no packets of this host can take a relay.</summary>
     public InnerTunnelPlan? Inner { get; init; }
 
     /// <summary>The device gets a new key pair.</summary>
     public bool RotatesKey { get; init; }
-
-    public bool Equals(TunnelPlan? other) =>
-        other is not null
-        && (Own, Port, Mtu, Addresses, Inner).Equals((other.Own, other.Port, other.Mtu, other.Addresses, other.Inner))
-        && (KeepsUnknown, Relays, RotatesKey) == (other.KeepsUnknown, other.Relays, other.RotatesKey)
-        && Peers.SequenceEqual(other.Peers)
-        && Narrow.SequenceEqual(other.Narrow);
-
-    public override int GetHashCode() => HashCode.Combine(Own, Mtu, Peers.Length);
 }
 
 /// <summary>
@@ -39,7 +30,7 @@ public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ImmutableAr
 /// </summary>
 /// <param name="Port">This host's number among the <see cref="Ports"/>.</param>
 /// <param name="Mtu">The device's.</param>
-public sealed record InnerTunnelPlan(ushort Port, int Mtu, ImmutableArray<WireGuardPeer> Peers)
+public sealed record InnerTunnelPlan(ushort Port, int Mtu, ValueArray<WireGuardPeer> Peers)
 {
     /// <summary>WireGuard's header and tag, in UDP and IPv4.</summary>
     public const int Overhead = 60;
@@ -48,10 +39,10 @@ public sealed record InnerTunnelPlan(ushort Port, int Mtu, ImmutableArray<WireGu
     public static readonly (ushort First, ushort Last) Ports = (16_384, 49_151);
 
     /// <summary>Each peer's number among the <see cref="Ports"/>, and its destination address.</summary>
-    public ImmutableArray<(ushort Port, IPAddress Destination)> Senders { get; init; } = [];
+    public ValueArray<(ushort Port, IPAddress Destination)> Senders { get; init; } = [];
 
     /// <summary>The destinations whose containers' packets take a relay, and therefore the inner tunnel.</summary>
-    public ImmutableArray<(IPAddress Destination, int Mtu)> Relayed { get; init; } = [];
+    public ValueArray<(IPAddress Destination, int Mtu)> Relayed { get; init; } = [];
 
     /// <summary>The MTU inside a tunnel with this one. WireGuard pads packets to 16 bytes.</summary>
     public static int MtuInside(int outer) => (outer - Overhead) / 16 * 16;
@@ -60,13 +51,4 @@ public sealed record InnerTunnelPlan(ushort Port, int Mtu, ImmutableArray<WireGu
     /// <param name="hosts">In order.</param>
     public static SortedDictionary<NodeId, ushort> AssignPorts(IEnumerable<NodeId> hosts) =>
         TunnelAddresses.Number(hosts, (uint)(Ports.Last - Ports.First + 1), number => (ushort)(Ports.First + number));
-
-    public bool Equals(InnerTunnelPlan? other) =>
-        other is not null
-        && (Port, Mtu) == (other.Port, other.Mtu)
-        && Peers.SequenceEqual(other.Peers)
-        && Senders.SequenceEqual(other.Senders)
-        && Relayed.SequenceEqual(other.Relayed);
-
-    public override int GetHashCode() => HashCode.Combine(Port, Mtu, Peers.Length);
 }

@@ -6,7 +6,7 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="Containers">Sorted names, at most <see cref="NamesMax"/>.</param>
 /// <param name="More">There are more than those named.</param>
-public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
+public sealed record NetworkUse(ValueArray<string> Containers, bool More)
 {
     public const int NamesMax = 5;
 
@@ -18,10 +18,10 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
     public const int FixedMax = 4096;
 
     /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>
-    public ImmutableArray<uint> Fixed { get; init; } = [];
+    public ValueArray<uint> Fixed { get; init; } = [];
 
     /// <summary>The names for which they want a virtual IP, sorted and in lower case. Since 0.4.0.</summary>
-    public ImmutableArray<string> VirtualIps { get; init; } = [];
+    public ValueArray<string> VirtualIps { get; init; } = [];
 
     public static NetworkUse Of(IEnumerable<string> containers)
     {
@@ -60,11 +60,4 @@ public sealed record NetworkUse(ImmutableArray<string> Containers, bool More)
 
         return use with { Fixed = [.. addresses], VirtualIps = reader.AtEnd ? [] : [.. reader.Texts()] };
     }
-
-    public bool Equals(NetworkUse? other) =>
-        other is not null && More == other.More && Containers.SequenceEqual(other.Containers)
-        && Fixed.SequenceEqual(other.Fixed)
-        && VirtualIps.SequenceEqual(other.VirtualIps);
-
-    public override int GetHashCode() => HashCode.Combine(Containers.Length, More);
 }

@@ -1,17 +1,12 @@
 namespace MeshNet.Messages;
 
 /// <summary>A container that runs in another's network stack (<c>--network container:NAME</c>), and so has no endpoint of its own.</summary>
-public sealed record StackSharer(string ContainerId, string Name, EndpointHealth Health, ImmutableArray<PortRange> Ports, ContainerLabels Labels)
+public sealed record StackSharer(string ContainerId, string Name, EndpointHealth Health, ValueArray<PortRange> Ports, ContainerLabels Labels)
 {
     /// <limit of="Docker API" beyond="the rest are left out, with a notice">Containers that share one container's network stack</limit>
     public const int PerStackMax = 64;
 
     private const int BytesMin = 5;
-
-    public bool Equals(StackSharer? other) =>
-        other is not null && (ContainerId, Name, Health, Labels) == (other.ContainerId, other.Name, other.Health, other.Labels) && Ports.SequenceEqual(other.Ports);
-
-    public override int GetHashCode() => HashCode.Combine(ContainerId, Health);
 
     internal static void WriteAll(WireWriter writer, ImmutableArray<StackSharer> sharers)
     {

@@ -43,7 +43,7 @@ public sealed record EgressContainer(
         {
             null when List.Error is { } error => (false, $"{Source} allows nothing, because {error}"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
-                + $"--label '{EgressList.Label}={new EgressList(List.Rules.Add(Missing()))}'"),
+                + $"--label '{EgressList.Label}={new EgressList([.. List.Rules, Missing()])}'"),
             { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>
                 (false, $"{entry}, but exit hosts carry only IPv4"),
             { Exit: { } exit } when address.Equals(exit.Unserved) =>

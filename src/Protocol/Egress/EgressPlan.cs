@@ -5,8 +5,8 @@ namespace MeshNet.Protocol.Egress;
 /// <param name="HoldsNewLinks">A container with a list is starting, and its link is not known yet.</param>
 /// <param name="Transit">Null if this host neither is an exit host nor uses one.</param>
 public sealed record EgressPlan(
-    ImmutableArray<FilteredLink> Filtered,
-    ImmutableArray<ContainerLink> Open,
+    ValueArray<FilteredLink> Filtered,
+    ValueArray<ContainerLink> Open,
     bool HoldsNewLinks,
     EgressSettings Settings,
     EgressSite Site,
@@ -14,15 +14,6 @@ public sealed record EgressPlan(
 {
     /// <summary>Changes with each start of a container with a list, which may have created a bridge to hold.</summary>
     public long Starts { get; init; }
-
-    public bool Equals(EgressPlan? other) =>
-        other is not null
-        && Starts == other.Starts
-        && Filtered.SequenceEqual(other.Filtered)
-        && Open.SequenceEqual(other.Open)
-        && (HoldsNewLinks, Settings, Site, Transit) == (other.HoldsNewLinks, other.Settings, other.Site, other.Transit);
-
-    public override int GetHashCode() => Filtered.Length;
 }
 
 /// <param name="ExitFor">The destinations that this host serves as an exit host.</param>
@@ -33,15 +24,7 @@ public sealed record ContainerLink(int Index, string Name, bool IsIngress);
 
 /// <param name="Routes">Null while the list is unknown: the link keeps its rules, or else carries only replies.</param>
 /// <param name="IsRouted">The container is on a routed network, and replies from its address there.</param>
-public sealed record FilteredLink(ContainerLink Link, ImmutableArray<EgressRoute>? Routes, bool IsRouted)
-{
-    public bool Equals(FilteredLink? other) =>
-        other is not null
-        && (Link, IsRouted, Routes is null) == (other.Link, other.IsRouted, other.Routes is null)
-        && (Routes ?? []).SequenceEqual(other.Routes ?? []);
-
-    public override int GetHashCode() => Link.Index;
-}
+public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes, bool IsRouted);
 
 /// <summary>What happens to the traffic that a rule matches.</summary>
 /// <param name="Exit">Null if the traffic leaves from this host, or is refused.</param>
@@ -57,7 +40,7 @@ public sealed record ExitHost(string Name, TransitPeer Peer, bool IsDead)
 /// <summary>What the lists need to know about this host's surroundings.</summary>
 /// <param name="Local">The host's own addresses and its IPv6 LANs, which are not the internet even if public.</param>
 /// <param name="Resolvers">The DNS servers that Docker asks from within a container.</param>
-public sealed record EgressSite(ImmutableArray<IPNetwork> Local, ImmutableArray<IPAddress> Resolvers)
+public sealed record EgressSite(ValueArray<IPNetwork> Local, ValueArray<IPAddress> Resolvers)
 {
     public static readonly EgressSite Empty = new([], []);
 
@@ -70,11 +53,6 @@ public sealed record EgressSite(ImmutableArray<IPNetwork> Local, ImmutableArray<
 
     public IEnumerable<EgressRoute> RoutesTo(IPAddress address, IEnumerable<EgressRoute> routes) =>
         routes.Where(route => route.Rule.Covers(address, Local));
-
-    public bool Equals(EgressSite? other) =>
-        other is not null && Local.SequenceEqual(other.Local) && Resolvers.SequenceEqual(other.Resolvers);
-
-    public override int GetHashCode() => Local.Length;
 }
 
 /// <summary>A container's ways out, as the kernel shows them.</summary>

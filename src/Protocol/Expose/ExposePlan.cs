@@ -4,15 +4,9 @@ namespace MeshNet.Protocol.Expose;
 
 /// <summary>The host's side of its exposed networks.</summary>
 /// <param name="Exposures">Those whose veth exists.</param>
-public sealed record ExposePlan(ImmutableArray<Exposure> Exposures, ImmutableArray<VirtualIp> VirtualIps)
+public sealed record ExposePlan(ValueArray<Exposure> Exposures, ValueArray<VirtualIp> VirtualIps)
 {
-    public bool HasSameExposures(ExposePlan other) => Exposures.SequenceEqual(other.Exposures);
-
-    public bool Equals(ExposePlan? other) =>
-        other is not null && HasSameExposures(other) && VirtualIps.Length == other.VirtualIps.Length
-            && VirtualIps.Zip(other.VirtualIps).All(pair => pair.First.Address == pair.Second.Address && pair.First.Containers.SequenceEqual(pair.Second.Containers));
-
-    public override int GetHashCode() => Exposures.Length;
+    public bool HasSameExposures(ExposePlan other) => Exposures == other.Exposures;
 }
 
 /// <summary>This host's endpoint on one network.</summary>

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Ingress;
 /// <summary>What labels may open on this host: <c>meshnet.ingress</c>.</summary>
 /// <param name="Addresses">Empty for all.</param>
 /// <param name="Ports">Empty for all.</param>
-public sealed record IngressLimits(bool IsEnabled, ImmutableArray<IPAddress> Addresses, ImmutableArray<PortRange> Ports)
+public sealed record IngressLimits(bool IsEnabled, ValueArray<IPAddress> Addresses, ValueArray<PortRange> Ports)
 {
     /// <limit of="Containers" beyond="the settings are refused">Entries in <c>ingress.addresses</c>, and in <c>ingress.ports</c></limit>
     public const int EntriesMax = 64;
@@ -15,10 +15,6 @@ public sealed record IngressLimits(bool IsEnabled, ImmutableArray<IPAddress> Add
         service.Hosts?.ToArray() is { } names && !names.Any(name => IngressService.IsNamed(host, name)) ? $"its label names only {Printable.List([.. names])}"
         : !IsEnabled ? "meshnet.ingress.enabled is off"
         : FindUnlisted(service.Ports);
-
-    public bool Equals(IngressLimits? other) => other is not null && IsEnabled == other.IsEnabled && Addresses.SequenceEqual(other.Addresses) && Ports.SequenceEqual(other.Ports);
-
-    public override int GetHashCode() => Addresses.Length + Ports.Length;
 
     /// <summary>A range opens only as a whole, but several entries may cover it together.</summary>
     private string? FindUnlisted(PortRange wanted)

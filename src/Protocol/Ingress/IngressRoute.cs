@@ -2,7 +2,7 @@ namespace MeshNet.Protocol.Ingress;
 
 /// <summary>Where a host sends new connections to a service's port.</summary>
 /// <param name="Targets">Empty if no backend is reachable.</param>
-public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<IngressTarget> Targets)
+public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<IngressTarget> Targets)
 {
     /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
     public ushort Further { get; init; }
@@ -10,7 +10,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
 
     /// <summary>The ports of a range that other programs on this host have, and keep.</summary>
-    public ImmutableArray<ushort> Taken { get; init; } = [];
+    public ValueArray<ushort> Taken { get; init; } = [];
 
     /// <summary>The lowest port at which this host's proxy listens; 0 until it is bound.</summary>
     public ushort ProxyPort { get; init; }
@@ -19,16 +19,16 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     public string? Exclusion { get; init; }
 
     /// <summary>Those of the targets that the kernel forwards IPv6 clients to, by their IPv6 addresses. Without any, the daemon proxies IPv6.</summary>
-    public ImmutableArray<IngressTarget> Ipv6Targets { get; init; } = [];
+    public ValueArray<IngressTarget> Ipv6Targets { get; init; } = [];
 
     /// <summary>IPv6 clients that are proxied nevertheless, because the replies to them would not return through this host.</summary>
-    public ImmutableArray<IPNetwork> ProxiedClients { get; init; } = [];
+    public ValueArray<IPNetwork> ProxiedClients { get; init; } = [];
 
     /// <summary>This host's containers of the service, also those that only finish their open connections.</summary>
-    public ImmutableArray<IngressContainer> Containers { get; init; } = [];
+    public ValueArray<IngressContainer> Containers { get; init; } = [];
 
     /// <summary>The transit addresses of the hosts that the label opens the port on; empty if it names none.</summary>
-    public ImmutableArray<IPAddress> EntryHosts { get; init; } = [];
+    public ValueArray<IPAddress> EntryHosts { get; init; } = [];
 
     /// <summary>
     /// Prefers local containers, which saves a hop, and then those of hosts on plain paths.
@@ -102,15 +102,6 @@ public sealed record IngressRoute(string Protocol, ushort Port, ImmutableArray<I
     public ImmutableArray<IngressTarget> TargetsOf(ushort port) => port == Port
         ? Targets
         : [.. Targets.Select(target => target with { Port = (ushort)(target.Port + port - Port) })];
-
-    public bool Equals(IngressRoute? other) =>
-        other is not null && (Ports, Exclusion) == (other.Ports, other.Exclusion)
-        && Targets.AsSpan().SequenceEqual(other.Targets.AsSpan())
-        && Ipv6Targets.SequenceEqual(other.Ipv6Targets) && ProxiedClients.SequenceEqual(other.ProxiedClients)
-        && Containers.SequenceEqual(other.Containers) && EntryHosts.SequenceEqual(other.EntryHosts)
-        && ProxyPort == other.ProxyPort && Taken.SequenceEqual(other.Taken);
-
-    public override int GetHashCode() => Port;
 
     /// <summary>This host is included, so that the list is not empty when the label names only unknown hosts.</summary>
     private static ImmutableArray<IPAddress> EntryHostsOf(IngressService service, MeshView view, HostPaths paths) =>

@@ -28,7 +28,7 @@ public sealed class ManyPeersTests(ITestOutputHelper output)
             Assert.Equal(Others, host.Tunnel.Read()!.Peers.Length);
             Assert.Empty(Ensure(host, "nothing to change", all));
 
-            TunnelPlan more = all with { Peers = all.Peers.Add(Peer(Others + 2, secret: 1)) };
+            TunnelPlan more = all with { Peers = all.Peers.Items.Add(Peer(Others + 2, secret: 1)) };
             Assert.DoesNotContain(",", Assert.Single(Ensure(host, "one more", more)), StringComparison.Ordinal);
             Assert.Contains("no peer", Assert.Single(Ensure(host, "one less", all)), StringComparison.Ordinal);
             _ = Ensure(host, "another shared key for all", all with { Peers = [.. Enumerable.Range(2, Others).Select(number => Peer(number, secret: 2))] });
