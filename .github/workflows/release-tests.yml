@@ -4,7 +4,6 @@ on:
   schedule:
     - cron: 17 2 * * 6
   workflow_dispatch:
-  workflow_call:
 
 permissions:
   contents: read
@@ -27,9 +26,21 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
+      # A seed that failed is replayed by the next run.
+      - id: seed
+        uses: actions/cache/restore@v4
+        with:
+          path: artifacts/release/*.seed
+          key: ${{ matrix.stage }}.seed.${{ github.run_id }}.${{ github.run_attempt }}
+          restore-keys: ${{ matrix.stage }}.seed.
       - run: .ci/in-debian tests/run --release "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
+      - if: always() && hashFiles('artifacts/release/*.seed') != ''
+        uses: actions/cache/save@v4
+        with:
+          path: artifacts/release/*.seed
+          key: ${{ steps.seed.outputs.cache-primary-key }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:

@@ -8,8 +8,9 @@ permissions:
   contents: read
 
 jobs:
+  # The slow stages have run on the candidate, before the tag.
   tests:
-    uses: ./.github/workflows/release-tests.yml
+    uses: ./.github/workflows/tests.yml
 
   packages:
     needs: tests

@@ -74,6 +74,10 @@ internal sealed class MockCheckout : IDisposable
         ],
         TimeSpan.FromMinutes(4));
 
+    /// <summary>Runs bash code at the top of the checkout.</summary>
+    public Task<CommandResult> Shell(string code) =>
+        Command.Run("bash", ["-ec", $"cd \"$0\"; PATH=$0/bin:$PATH; {code}", _root]);
+
     /// <summary>Commits all files, and gives the commit's short name.</summary>
     public async Task<string> Commit() => (await Command.Run("sh", ["-ec", """
         cd "$0"; git init -q; printf '%s\n' artifacts runs >.gitignore; git add -A

@@ -8,7 +8,6 @@ public sealed class ReleaseRunTests : IDisposable
     public ReleaseRunTests() => _checkout.Write("tests/lib/release-stages.sh", """
         stages=(one two three)
         declare -A described=([one]=first [two]=second [three]=third)
-        stage_inputs() { echo "lab tests/$1"; }
         prepare_stage() { [[ $SPECIMENS != *"lacks-$1"* ]] || die "the machine lacks something"; }
         test_stage() {
           echo "$1" >>"$SPECIMEN_RUNS"
@@ -35,7 +34,7 @@ public sealed class ReleaseRunTests : IDisposable
         CommandResult second = await Release("");
 
         Assert.Equal(1, first.ExitCode);
-        Assert.Matches($"one +FAILED +never.*\n.*\ntwo +could not run +never +.*lacks something\nthree +passed +{commit} +7 passed.*\n1 passed, 1 failed, 1 skipped\n$", first.Stdout);
+        Assert.Matches($"one +FAILED +{commit}.*\n.*\ntwo +could not run +{commit} +.*lacks something\nthree +passed +{commit} +7 passed.*\n1 passed, 1 failed, 1 skipped\n$", first.Stdout);
         Assert.EndsWith("3 passed, 0 failed, 0 skipped", second.Output, StringComparison.Ordinal);
         Assert.Equal(["one", "three", "one", "two"], _checkout.Runs);
     }
@@ -55,35 +54,86 @@ public sealed class ReleaseRunTests : IDisposable
         CommandResult interrupted = await Release("interrupts-two");
         _ = (await Release("")).Output;
 
-        Assert.Matches("two +interrupted +never.*\nthree +not run", interrupted.Stdout);
+        Assert.Matches("two +interrupted .*\nthree +not run +-", interrupted.Stdout);
         Assert.Equal(["one", "two", "two cleaned up", "two", "three"], _checkout.Runs);
     }
 
     [Fact]
-    public async Task A_pass_counts_for_its_files_only_and_named_stages_run_in_their_order()
+    public async Task Named_stages_run_in_their_order_and_a_failure_voids_the_earlier_pass()
     {
-        string earlier = await _checkout.Commit();
+        await _checkout.Commit();
         _ = (await Release("")).Output;
-        _checkout.Write("lab/up", "changed");
-        string later = await _checkout.Commit();
+        await _checkout.Commit();
 
-        CommandResult run = await Release("fails-one", "three", "one");
+        Assert.Equal(1, (await Release("fails-one", "three", "one")).ExitCode);
+        _ = (await Release("")).Output;
 
-        Assert.Matches($"one +FAILED +{earlier}.*\n.*\ntwo +not run +{earlier}.*\nthree +passed +{later}", run.Stdout);
-        Assert.Equal(["three", "one"], _checkout.Runs[3..]);
+        Assert.Equal(["three", "one", "one"], _checkout.Runs[3..]);
     }
 
     [Fact]
-    public async Task A_change_voids_only_the_stages_that_depend_on_it()
+    public async Task A_fix_repeats_only_the_stage_that_failed_and_the_table_names_each_commit()
+    {
+        string candidate = await _checkout.Commit();
+        Assert.Equal(1, (await Release("fails-two")).ExitCode);
+        _checkout.Write("src/Protocol/Fix.cs", "new");
+        string fix = await _checkout.Commit();
+
+        Assert.Matches(
+            $"one +passed +{candidate} +7 passed.*\ntwo +passed +{fix}.*\nthree .*\n.*at an earlier commit",
+            (await Release("")).Output);
+        Assert.Equal(["two"], _checkout.Runs[3..]);
+    }
+
+    [Fact]
+    public async Task A_pass_does_not_count_for_the_next_version()
+    {
+        const string Props = "Directory.Build.props";
+        string real = await File.ReadAllTextAsync(Path.Combine(Repository.Root, Props));
+        _checkout.Write(Props, real);
+        await _checkout.Commit();
+        _ = (await Release("")).Output;
+        _checkout.Write(Props, real.Replace("<Version>", "<Version>1", StringComparison.Ordinal));
+        await _checkout.Commit();
+
+        _ = (await Release("")).Output;
+
+        Assert.Equal(["one", "two", "three"], _checkout.Runs[3..]);
+    }
+
+    [Fact]
+    public async Task A_pass_does_not_count_for_a_commit_that_lacks_what_was_tested()
     {
         string earlier = await _checkout.Commit();
+        await _checkout.Commit();
         _ = (await Release("")).Output;
-        _checkout.Write("docs/page.md", "new");
-        _checkout.Write("tests/two/NewTests.cs", "new");
-        string later = await _checkout.Commit();
+        _ = (await _checkout.Shell($"git checkout -q {earlier}")).Output;
 
-        Assert.Matches($"one +passed +{earlier} +7 passed.*\ntwo +passed +{later}", (await Release("")).Output);
-        Assert.Equal(["two"], _checkout.Runs[3..]);
+        _ = (await Release("")).Output;
+
+        Assert.Equal(["one", "two", "three"], _checkout.Runs[3..]);
+    }
+
+    [Theory]
+    [InlineData("chaos", "tests/run")]
+    [InlineData("simulator", "tests/simulate")]
+    [InlineData("simulator-nat", "tests/simulate")]
+    public async Task A_failed_seed_is_replayed_before_a_new_one_is_drawn(string stage, string script)
+    {
+        const string Stages = "tests/lib/release-stages.sh";
+        string real = await File.ReadAllTextAsync(Path.Combine(Repository.Root, Stages));
+        _checkout.Write(Stages, real + "prepare_stage() { :; }");
+        _checkout.Write(script, "#!/bin/sh\necho $* >>runs; [ -e fix ]");
+        await _checkout.Commit();
+        CommandResult failed = await _checkout.Shell($"tests/release {stage}");
+        _checkout.Write("fix", "");
+        await _checkout.Commit();
+
+        _ = (await _checkout.Shell($"tests/release {stage} {stage}")).Output;
+
+        Assert.Matches($"{stage} +FAILED .*{script} {_checkout.Runs[0]};", failed.Stdout);
+        Assert.Equal(_checkout.Runs[0], _checkout.Runs[1]);
+        Assert.NotEqual(_checkout.Runs[0], _checkout.Runs[2]);
     }
 
     [Fact]
@@ -93,6 +143,7 @@ public sealed class ReleaseRunTests : IDisposable
         Assert.Equal(1, (await Release("labs-one flaky")).ExitCode);
 
         string second = (await Release("labs-one flaky")).Output;
+        await _checkout.Commit();
         string third = (await Release("")).Output;
 
         Assert.Contains("Deploy: passed in an earlier attempt", second, StringComparison.Ordinal);
@@ -114,7 +165,7 @@ public sealed class ReleaseRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_stage_runs_whole_after_a_change_to_its_files()
+    public async Task A_failed_stage_runs_whole_after_a_fix()
     {
         await _checkout.Commit();
         Assert.Equal(1, (await Release("labs-one flaky")).ExitCode);
@@ -130,7 +181,7 @@ public sealed class ReleaseRunTests : IDisposable
     {
         await _checkout.Commit();
 
-        Assert.Matches("one +FAILED +never +the checkout changed", (await Release("edits-one", "one")).Stdout);
+        Assert.Matches("one +FAILED .*the checkout changed.*\ntwo +not run", (await Release("edits-one")).Stdout);
         (await Release("")).Complains("this checkout has changes");
     }
 

@@ -1,41 +1,45 @@
 # shellcheck shell=bash
 # What tests/release remembers between runs, in artifacts/release:
-#   STAGE.passed             "COMMIT HASH DETAIL" of the last pass; HASH is that of the files that the stage depends on
-#   STAGE.HASH/failure-N/    the summary and the logs of each failed attempt with these files
-#   STAGE.HASH/remaining/    the tests that have yet to pass; see remaining.sh
-# shellcheck disable=SC2154 # lab/lib/common.sh sets $repository, and release-stages.sh $stages
+#   STAGE.passed               "COMMIT DETAIL" of the last attempt, if it passed
+#   STAGE.seed                 the seed of a random stage, until it has passed
+#   STAGE.COMMIT/failure-N/    the summary and the logs of each failed attempt at this commit
+#   STAGE.COMMIT/remaining/    the tests that have yet to pass; see remaining.sh
+# shellcheck disable=SC2154 # lab/lib/common.sh sets $repository
 
 records=$repository/artifacts/release
 summary_lines_max=20
-declare -A inputs=()
 
 in_git() { git -c safe.directory="$repository" -C "$repository" --no-optional-locks "$@"; }
 
 last_line() { awk 'NF { line = $0 } END { print substr(line, 1, 120) }' "$1"; }
 
-# The names, modes and contents of a stage's files. Uncommitted changes give a hash that no commit has.
-hash_inputs() {
-  local paths
-  stage_inputs "$1" | while read -ra paths; do
-    # When all paths are in one directory, git 2.39 misreads the exclusions. A file at the top prevents that.
-    in_git ls-files --stage -- .gitignore "${paths[@]}"
-    in_git status --porcelain --untracked-files=all -- "${paths[@]}"
-  done | sha256sum | cut -c 1-16
-}
-
 open_records() {
-  local stage
   mkdir -p "$records"
   commit=$(in_git rev-parse HEAD)
-  for stage in "${stages[@]}"; do inputs[$stage]=$(hash_inputs "$stage"); done
 }
 
-pass_field() { if [ -e "$records/$1.passed" ]; then cut -d ' ' -f "$2" "$records/$1.passed"; fi; }
-last_passed() { pass_field "$1" 1; }
-has_passed() { [ "$(pass_field "$1" 2)" = "${inputs[$1]}" ]; }
-pass_detail() { pass_field "$1" 3-; }
+is_checkout_unchanged() { [[ $(in_git rev-parse HEAD) = "$commit" && -z $(in_git status --porcelain) ]]; }
 
-attempts_directory() { echo "$records/$1.${inputs[$1]}"; }
+version_at() { in_git grep -h '<Version>' "$1" -- Directory.Build.props; }
+
+passed_at() { cut -d ' ' -f 1 "$records/$1.passed"; }
+pass_detail() { cut -d ' ' -f 2- "$records/$1.passed"; }
+
+# A pass outlasts the fixes that follow it. It says nothing of another branch or of the next version.
+has_passed() {
+  [ -e "$records/$1.passed" ] || return 1
+  in_git merge-base --is-ancestor "$(passed_at "$1")" "$commit" 2>/dev/null || return 1
+  [ "$(version_at "$(passed_at "$1")")" = "$(version_at "$commit")" ]
+}
+
+# stage_seed STAGE: a new seed is drawn only once the last has passed, so that luck cannot clear a failure.
+stage_seed() {
+  [ -s "$records/$1.seed" ] || echo $((SRANDOM % 1000000000)) >"$records/$1.seed"
+  cat "$records/$1.seed"
+}
+
+# attempts_directory STAGE [COMMIT]
+attempts_directory() { printf '%s/%s.%.8s\n' "$records" "$1" "${2:-$commit}"; }
 
 attempt_number() {
   local number=1
@@ -54,8 +58,7 @@ describe_repetition() {
 
 # An attempt works on a copy of the remaining tests, because its results do not count if the files change meanwhile.
 begin_attempt() {
-  if has_passed "$1"; then rm "$records/$1.passed"; fi
-  rm -rf "${records:?}/$1" "$records/$1.remaining"
+  rm -rf "${records:?}/$1" "$records/$1.remaining" "$records/$1.passed"
   mkdir -p "$records/$1" "$(attempts_directory "$1")/remaining"
   cp -r "$(attempts_directory "$1")/remaining" "$records/$1.remaining"
 }
@@ -73,13 +76,16 @@ record_failure() {
 
 # record_pass STAGE DETAIL
 record_pass() {
-  say "$commit ${inputs[$1]} $2" >"$records/$1.new"
+  say "$commit $2" >"$records/$1.new"
   mv "$records/$1.new" "$records/$1.passed"
   rm -r "$(attempts_directory "$1")/remaining"
+  # The empty file replaces the failed seed in the hosted workflow's cache.
+  if [ -e "$records/$1.seed" ]; then : >"$records/$1.seed"; fi
 }
 
+# show_first_failure STAGE COMMIT
 show_first_failure() {
   local summary
-  summary=$(attempts_directory "$1")/failure-1/summary
+  summary=$(attempts_directory "$1" "$2")/failure-1/summary
   if [ -e "$summary" ]; then sed '1s/^/  first failure: /; 1!s/^/    /' "$summary"; fi
 }

@@ -16,42 +16,11 @@ declare -A described=(
   [docker-28]='the tests on real engines, on Docker 28'
   [guest]="Linux 6.1 and its WireGuard in a virtual machine, also through NAT"
   [arm64]='the arm64 package in a mesh with an x86-64 host'
-  [simulator]='1,000 simulated histories with fresh seeds'
+  [simulator]='1,000 simulated histories'
   [simulator-nat]='1,000 more, with hosts behind NAT'
   [coincidences]='every simulated operator command with every one and two other events'
   [coincidences-nat]='the same, with hosts behind NAT'
 )
-
-# The files that a stage depends on. Each line is a list of git pathspecs, whose exclusions apply to that line alone.
-stage_inputs() {
-  # The product and its scripts are given by exclusion, so that a new directory counts for every stage.
-  local product='. :!docs :!*.md :!tests :!bench :!.github :!.ci'
-  case $1 in
-    simulator* | coincidences*) say "$product :!src :!lab :!deploy" && say src/Actors src/Protocol src/Messages ;;
-    *) say "$product" ;;
-  esac
-  case $1 in
-    quick) say . ;;
-    manual) test_support && say 'docs README.md tests/Lab/Documents tests/Deploy :!docs/internals' ;;
-    long) test_support && say 'tests bench/Micro :!tests/Lab :!tests/Guest :!*.md' ;;
-    lab | docker-*) test_support && say 'tests/Lab tests/Compatibility' ;;
-    compose-lab) test_support && say tests/Deploy/ComposeLabTests.cs && say 'tests/Deploy :!*Tests.cs' ;;
-    chaos) test_support && say tests/Lab/Chaos ;;
-    guest) say 'tests/run tests/lib tests/Fuzz tests/Linux tests/Guest :!tests/Guest/arm64*' ;;
-    arm64) say 'tests/Guest/arm64*' ;;
-    simulator* | coincidences*)
-      say 'tests/simulate tests/Simulation tests/Deterministic :!*.md'
-      say 'tests/Protocol/AdminCluster/Akka* tests/Protocol/Membership/Swim* :!*Tests.cs'
-      ;;
-  esac
-  say 'tests/lib/release-stages.sh tests/Directory.Build.props'
-}
-
-# The runner, and the fixtures that tests/Lab and tests/Deploy are built from.
-test_support() {
-  say 'tests/run tests/lib tests/drops tests/Fuzz tests/Linux/Support tests/Architecture/Repository.cs'
-  say 'tests/Lab :!*Tests.cs :!tests/Lab/Chaos :!tests/Lab/Documents :!tests/Lab/Nat'
-}
 
 # Gets what a stage needs. If that fails, the stage could not run, which says nothing about MeshNet.
 prepare_stage() {
@@ -75,22 +44,22 @@ test_stage() {
     lab) "$run" --long --only Lab --without Documents ;;
     demo) "$repository/lab/demo" --native ;;
     compose-lab) "$run" --long --only Deploy --filter FullyQualifiedName~.ComposeLabTests. ;;
-    chaos) "$run" --chaos 10m ;;
+    chaos) with_seed "$1" tests/run --chaos 10m --seed ;;
     docker-*) "$run" --only Lab --engine "${1#docker-}" ;;
     guest) "$run" --guest ;;
     arm64) "$run" --arm64 ;;
-    simulator) simulate_fresh --nodes 3 5 9 ;;
-    simulator-nat) simulate_fresh --nodes 3 4 --nat ;;
+    simulator) with_seed "$1" tests/simulate --seeds 1000 --nodes 3 5 9 --base-seed ;;
+    simulator-nat) with_seed "$1" tests/simulate --seeds 1000 --nodes 3 4 --nat --base-seed ;;
     coincidences) "$repository/tests/simulate" --coincidences ' flat:' ;;
     coincidences-nat) "$repository/tests/simulate" --coincidences ' nat:' ;;
   esac
 }
 
-# The last line, which the table shows, repeats the run.
-simulate_fresh() {
-  local first=$SRANDOM result=0
-  say "building the simulator, which then starts at seed $first"
-  "$repository/tests/simulate" --seeds 1000 --base-seed "$first" "$@" || result=$?
-  say "seeds $first to $((first + 999)), $*"
+# with_seed STAGE SCRIPT OPTION...: adds the stage's seed. The last line, which the table shows, repeats the run.
+with_seed() {
+  local seed result=0
+  seed=$(stage_seed "$1")
+  "$repository/$2" "${@:3}" "$seed" || result=$?
+  say "${*:2} $seed"
   return "$result"
 }

@@ -12,10 +12,12 @@ long_always=(
 
 # CI has time for the long tests of one more class, so each class is a share. Two do not fit, and only --long and
 # --release run them: ComposeLabTests compiles the native program three times, and LimitTests starts 1,900 containers.
-mapfile -t long_classes < <(
-  grep -rlE --include='*Tests.cs' --exclude={ComposeLab,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$repository/tests" |
+long_classes_in() {
+  grep -rlsE --include='*Tests.cs' --exclude={ComposeLab,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$@" |
     sed 's#.*/##; s/\.cs$//' | grep -vxFf <(printf '%s\n' "${long_always[@]}") | LC_ALL=C sort -u
-)
+}
+mapfile -t long_classes < <(long_classes_in "$repository/tests")
+# shellcheck disable=SC2034 # tests/run reads it
 long_shares=${#long_classes[@]}
 
 selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/$1.txt"; }
@@ -40,9 +42,45 @@ kernel_tests() {
   echo 'FullyQualifiedName~.Linux.&DisplayName!~ProgramWireGuard'
 }
 
-# The share whose turn it is: the next one with each commit, or with each day outside a clone.
+quiet_git() { git -c safe.directory="$repository" -C "$repository" "$@" 2>/dev/null; }
+
+# The files that changed since $MESHNET_TESTS_BASE. A fresh clone cannot tell what was pushed, hence the default.
+changed_files() {
+  local commits=--max-count=20 base
+  if base=$(quiet_git rev-parse --verify "${MESHNET_TESTS_BASE:-}^{commit}"); then commits=$base..HEAD; fi
+  quiet_git log --format= --name-only "$commits" | sort -u
+}
+
+# test_folders FILE: the folders of tests/ whose long tests cover it. Most are named after the source's folder.
+test_folders() {
+  local project folder
+  IFS=/ read -r _ project folder _ <<<"$1"
+  case $1 in
+    deploy/* | tests/Deploy/* | src/*/Reset/*) echo Deploy ;;
+    docs/internals/*) ;;
+    docs/* | README.md) echo Lab/Documents ;;
+    tests/Lab/*/*) echo "Lab/$folder" ;;
+    tests/Compatibility/* | src/*/Wire/* | src/*/Records/* | src/*/Storage/*) echo Lab/Compatibility ;;
+    src/*/Paths/* | src/*/Transit/* | src/*/WireGuard/* | src/*/Clients/*) echo Lab/Nat ;;
+    src/*/Ingress/*) echo Lab/Ingress Lab/Nat ;;
+    src/*/Overlay*/* | src/*/FastPath/* | src/*/Plugin/*) echo Lab/Driver Lab/Comparison ;;
+    src/*/Epochs/* | src/*/Lifecycle/* | src/*/Bootstrap/*) echo Lab/Membership ;;
+    src/*/*) echo "Lab/$project Lab/$folder" ;;
+  esac
+}
+
+changed_long_classes() {
+  local file folders
+  mapfile -t folders < <(changed_files | while read -r file; do test_folders "$file"; done | tr ' ' '\n' | sort -u)
+  if [ ${#folders[@]} -gt 0 ]; then long_classes_in "${folders[@]/#/"$repository"/tests/}"; fi
+}
+
+# One share, however much has changed. Those of the changed folders take turns, or all if these have none: the next
+# one with each commit, or with each day outside a clone.
 current_share() {
-  local turn
-  turn=$(git -c safe.directory="$repository" -C "$repository" rev-list --count HEAD 2>/dev/null) || turn=$((EPOCHSECONDS / 86400))
-  echo $((turn % long_shares + 1))
+  local turn classes
+  mapfile -t classes < <(changed_long_classes)
+  if [ ${#classes[@]} = 0 ]; then classes=("${long_classes[@]}"); fi
+  turn=$(quiet_git rev-list --count HEAD) || turn=$((EPOCHSECONDS / 86400))
+  printf '%s\n' "${long_classes[@]}" | grep -nxF "${classes[turn % ${#classes[@]}]}" | cut -d : -f 1
 }
