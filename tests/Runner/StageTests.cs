@@ -52,9 +52,13 @@ public sealed class StageTests : IDisposable
     }
 
     [Fact]
-    public async Task The_guest_runs_the_kernel_tests_and_nat_traversal_and_repeats_neither_once_they_passed()
+    public async Task The_guest_runs_the_kernel_tests_nat_and_both_rp_filters_and_repeats_none_that_passed()
     {
-        _checkout.Write("tests/Guest/run", "#!/bin/bash\nbasename $5 >>$SPECIMEN_RUNS; exec \"${@:5}\"");
+        _checkout.Write("tests/Guest/run", """
+            #!/bin/bash
+            if [ $5 = --rp-filter ]; then exec echo "${7##*/} $6" >>$SPECIMEN_RUNS; fi
+            basename $5 >>$SPECIMEN_RUNS; exec "${@:5}"
+            """);
         _checkout.Write("tests/Guest/nat", "#!/bin/sh\n[ $SPECIMENS = pass ]");
         _checkout.Override("MESHNET_TESTS_REMAINING=$artifacts");
 
@@ -62,7 +66,7 @@ public sealed class StageTests : IDisposable
         _ = (await _checkout.Run("pass", ["--guest"])).Output;
         _ = (await _checkout.Run("pass", ["--guest"])).Output;
 
-        Assert.Equal(["dotnet", "nat", "nat"], _checkout.Runs);
+        Assert.Equal(["dotnet", "nat", "smoke 1", "smoke 2", "nat"], _checkout.Runs);
     }
 
     [Theory]
