@@ -38,7 +38,7 @@ unpack_packages() {
   local directory=$1 package
   shift
   (cd "$directory/archives" && apt_beside "$directory" apt-get -q download "$@" >>"$directory/log" 2>&1 </dev/null) || return 1
-  for package in "$directory"/archives/*.deb; do dpkg -x "$package" "$directory/root"; done
+  for package in "$directory"/archives/*.deb; do dpkg -x "$package" "$directory/root" 2>>"$directory/log" || return 1; done
 }
 
 # fresh_debian RELEASE PACKAGES: prints the directory of a minimal Debian 12 or 13 with these packages, which have
