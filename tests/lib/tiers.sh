@@ -38,7 +38,7 @@ lab_engine_tests() {
 
 # The filter for what can differ by kernel in tests/Linux. It leaves out parsers, plans and wireguard-go.
 kernel_tests() {
-  printf 'FullyQualifiedName!~.%sTests.&' NetlinkFuzz NetlinkReader NetlinkWriter OverlayDiff UserApi
+  printf 'FullyQualifiedName!~.%sTests.&' NetlinkFuzz NetlinkReader NetlinkWriter OverlayDiff UserApi UserApiFuzz
   echo 'FullyQualifiedName~.Linux.&DisplayName!~ProgramWireGuard'
 }
 

@@ -5,11 +5,11 @@ namespace MeshNet.Linux.Tests.WireGuard;
 
 public sealed class UserApiTests
 {
-    private static readonly WireGuardSecret Secret = new([.. Enumerable.Range(1, 32).Select(value => (byte)value)]);
+    internal static readonly WireGuardSecret Secret = new([.. Enumerable.Range(1, 32).Select(value => (byte)value)]);
 
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddDays(1);
 
-    private static readonly WireGuardPeer Peer = new(new WireGuardKey(new byte[32]))
+    internal static readonly WireGuardPeer Peer = new(new WireGuardKey(new byte[32]))
     {
         Shared = Secret,
         Endpoint = IPEndPoint.Parse("[2001:db8::1]:7949"),
@@ -104,11 +104,14 @@ public sealed class UserApiTests
         Assert.DoesNotContain(Convert.ToHexStringLower(Secret.Bytes), printed, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain(Convert.ToBase64String(Secret.Bytes), printed, StringComparison.Ordinal);
     }
+}
 
+public sealed class UserApiFuzzTests
+{
     [Fact]
     public void Random_answers_are_read_or_refused()
     {
-        string sound = UserApi.Write(new(Secret, 7949, [Peer], []));
+        string sound = UserApi.Write(new(UserApiTests.Secret, 7949, [UserApiTests.Peer], []));
         int refused = 0;
         foreach (Random random in Fuzz.Rounds())
         {
