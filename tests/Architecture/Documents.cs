@@ -41,6 +41,21 @@ public sealed partial class Documents
     [Fact]
     public void No_page_outgrows_one_topic() => Assert.DoesNotContain(Pages, page => new FileInfo(page).Length > PageBytesMax);
 
+    /// <summary>Pasted without its prefix, a setting keeps the daemon from starting.</summary>
+    [Fact]
+    public void User_pages_give_a_setting_with_a_value_its_full_name()
+    {
+        string list = Path.Combine(Repository.Root, "tests", "Compatibility", "surface", "settings.txt");
+        string[] shortened = [.. File.ReadLines(list).Select(name => $"`{name["meshnet.".Length..]} = ")];
+        Assert.Empty(
+            from page in Pages.Append(Path.Combine(Repository.Root, "README.md"))
+            where !Relative(page).StartsWith("docs/internals/", StringComparison.Ordinal)
+            let text = File.ReadAllText(page)
+            from setting in shortened
+            where text.Contains(setting, StringComparison.Ordinal)
+            select $"{Relative(page)}: {setting}");
+    }
+
     /// <summary>Users have no checkout. The package installs docs/ under /usr/share/doc/meshnet.</summary>
     [Fact]
     public void Messages_link_only_to_pages_that_the_package_installs()

@@ -62,7 +62,7 @@ public static class FirewallProblems
         "containers on docker_gwbridge cannot reach each other's published ports, because Docker runs with nftables and without its userland proxy",
         Remedy.Fix("editor /etc/docker/daemon.json"))
     {
-        Help = "Remove `\"userland-proxy\": false` from `daemon.json`, or set `egress.gateway = meshnet`. MeshNet cannot accept packets that Docker's own nftables table "
+        Help = "Remove `\"userland-proxy\": false` from `daemon.json`, or set `meshnet.egress.gateway = meshnet`. MeshNet cannot accept packets that Docker's own nftables table "
             + "drops.",
     };
 

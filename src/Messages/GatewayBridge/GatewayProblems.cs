@@ -14,7 +14,7 @@ public static class GatewayProblems
     public static readonly ProblemType<(string container, string reason)> ConnectFailed = new(
         "egress-not-connected", Severity.Notice, "container {container} has no egress and no published ports: {reason}", Remedy.Fix("docker restart {container}"))
     {
-        Help = "With `egress.gateway = meshnet`, the container is connected after Docker has started it, so `docker run` cannot report this.",
+        Help = "With `meshnet.egress.gateway = meshnet`, the container is connected after Docker has started it, so `docker run` cannot report this.",
     };
 
     public static readonly ProblemType<(string address, string reason)> ContainerUnknown = new(
@@ -23,7 +23,7 @@ public static class GatewayProblems
         "the container at {address} has no egress and no published ports, because Docker did not identify it ({reason}): restart that container",
         Remedy.Inspect("meshnet endpoint ls"))
     {
-        Help = "With `egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
+        Help = "With `meshnet.egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
     };
 
     public static readonly ProblemType<NoValues> ForwardingOff = new(
