@@ -29,14 +29,13 @@ internal static class EgressTag
     public const int NumberMask = 0xf_ffff;
 
     private const int VerdictShift = 20;
-    private const uint OwnerMask = 0xff00_0000;
     private const uint VerdictMask = 0xff70_0000;
     private const uint Expiring = 0x80_0000;
     private const int UsualTtl = 64;
 
     public static string Number => $"meta priority & 0x{NumberMask:x}";
 
-    public static string IsAny => $"meta priority & 0x{OwnerMask:x} == 0x{FirewallMark.EgressPriority:x}";
+    public static string IsAny => FieldRange.EgressTag.Match;
 
     public static string Is(EgressVerdict verdict) => $"meta priority & 0x{VerdictMask:x} == 0x{Of(verdict, 0):x}";
 
@@ -56,5 +55,5 @@ internal static class EgressTag
     public static string Restore(string field) => $"meta priority & 0x{Expiring:x} != 0 {field} set {UsualTtl}";
 
     private static uint Of(EgressVerdict verdict, int number) =>
-        FirewallMark.EgressPriority | ((uint)verdict << VerdictShift) | (uint)(number & NumberMask);
+        FieldRange.EgressTag.Value | ((uint)verdict << VerdictShift) | (uint)(number & NumberMask);
 }

@@ -96,9 +96,9 @@ internal static class DecapsulationProgram
         code.Mark("expired");
         code.Call(BpfFunction.Random);
         code.Copy(R9, R0);
+        code.Compute(R9, And, unchecked((int)~FieldRange.FlowCacheTag.Mask));
+        code.Compute(R9, Or, unchecked((int)FieldRange.FlowCacheTag.Value));
         code.Keep32(R9);
-        // 0 means no tag.
-        code.Compute(R9, Or, 1);
         ForEachSenderWord(code, word => code.Store(Bits64, R8, word, R0));
         code.Jump("probe");
     }

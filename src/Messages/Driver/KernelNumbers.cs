@@ -108,22 +108,72 @@ public static class FirewallMark
     public const string Accepted = "0x4000000";
 
     /// <summary>A connection to a routed network has its entry host's transit address as its conntrack mark.</summary>
-    public const string IsTransitConnection = "ct mark & 0xf8000000 == 0xf0000000";
+    public static readonly string IsTransitConnection = FieldRange.TransitConnection.Match;
 
     /// <summary>On an exit host: the conntrack mark of a connection that it forwards for another host.</summary>
     public const string ServedByExit = "0xf8000000";
 
     /// <summary>On the container's host, that mark ends in the exit host's conntrack zone.</summary>
-    public const string IsExitConnection = "ct mark & 0xffff0000 == 0xf8000000";
-
-    /// <summary>The top byte of a packet's priority while that carries an egress list's verdict.</summary>
-    public const uint EgressPriority = 0x6d00_0000;
+    public static readonly string IsExitConnection = FieldRange.ExitConnection.Match;
 
     /// <summary>In a container: a DNS query that MeshNet forwards, which must not be redirected back to it.</summary>
     public const int ForwardedQuery = 53;
 
     /// <summary>The flow cache has encapsulated the packet. A normal send through a veth clears the mark.</summary>
     public const int Encapsulated = 1;
+}
+
+/// <summary>
+/// The values of a packet's field that one feature writes: those with <paramref name="Value"/> in the bits of
+/// <paramref name="Mask"/>. Every use of a field in the host's or a container's namespace is declared here.
+/// </summary>
+/// <param name="Field">The field's name in nftables.</param>
+public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxValue)
+{
+    /// <summary>The flow cache's random tag for the sender of a VXLAN packet.</summary>
+    public static readonly FieldRange FlowCacheTag = new(Priority, 0x8000_0000, 0x8000_0000);
+
+    /// <summary>An egress list's verdict.</summary>
+    public static readonly FieldRange EgressTag = new(Priority, 0x6d00_0000, 0xff00_0000);
+
+    public static readonly FieldRange OwnVxlan = Flag(FirewallMark.OwnVxlan);
+    public static readonly FieldRange Hairpin = Flag(FirewallMark.Hairpin);
+    public static readonly FieldRange Accepted = Flag(FirewallMark.Accepted);
+    public static readonly FieldRange Encapsulated = new(Mark, FirewallMark.Encapsulated);
+
+    /// <summary>A decapsulated packet's VNI in wire order, on its way into the overlay's namespace.</summary>
+    public static readonly FieldRange Decapsulated = new(Mark, 0, 0xff00_0000) { Place = "overlay" };
+
+    public static readonly FieldRange TransitConnection = new(ConnectionMark, 0xf000_0000, 0xf800_0000);
+
+    public static readonly FieldRange ExitConnection =
+        new(ConnectionMark, Convert.ToUInt32(FirewallMark.ServedByExit, 16), 0xffff_0000);
+
+    /// <summary>The peer that forwarded an ingress connection.</summary>
+    public static readonly FieldRange TransitZone = new(Zone, 0, 0);
+
+    public static readonly FieldRange DnsZone = new(Zone, 0, 0) { Place = Container };
+    public static readonly FieldRange ForwardedQuery = new(Mark, FirewallMark.ForwardedQuery) { Place = Container };
+    public static readonly FieldRange ForwardedQueryConnection = ForwardedQuery with { Field = ConnectionMark };
+    public static readonly FieldRange IngressReply = new(Mark, RoutingTable.IngressReplies) { Place = Container };
+
+    private const string Priority = "meta priority";
+    private const string Mark = "meta mark";
+    private const string ConnectionMark = "ct mark";
+    private const string Zone = "ct zone";
+    private const string Container = "container";
+
+    /// <summary>The namespace in which the field is read. A veth between two namespaces clears it.</summary>
+    public string Place { get; init; } = "host";
+
+    /// <summary>The feature writes only the bits of its mask, so a packet can have several flags.</summary>
+    public bool IsFlag { get; init; }
+
+    /// <summary>The nftables expression that matches the range.</summary>
+    public string Match => $"{Field} & 0x{Mask:x} == 0x{Value:x}";
+
+    private static FieldRange Flag(string bit) =>
+        new(Mark, Convert.ToUInt32(bit, 16), Convert.ToUInt32(bit, 16)) { IsFlag = true };
 }
 
 /// <summary>The numbers that mark a link, or a tc filter on one, as MeshNet's.</summary>

@@ -80,6 +80,23 @@ public sealed class FlowCacheProgramTests : IDisposable
         Assert.Equal(2, _seen.Count);
     }
 
+    [PrivilegedFact]
+    public void A_new_sender_gets_a_random_tag_from_the_declared_range()
+    {
+        HashSet<uint> tags = [];
+        FrameTrial.Repeat(_host.Namespace, trial =>
+        {
+            Lease(0, 0, bytesMax: 0);
+            BpfRun.Try(_tables.Decapsulation, Pack(Draw(trial, s_other, s_own), s_otherHost, s_thisHost), _link);
+            Assert.True(_tables.Entries.TryGet(s_peer, out FlowCacheEntry entry));
+            ReadOnlySpan<byte> bytes = MemoryMarshal.AsBytes(new ReadOnlySpan<FlowCacheEntry>(in entry));
+            tags.Add(BitConverter.ToUInt32(bytes[(FlowCacheEntry.Sender + sizeof(uint))..]));
+        });
+
+        Assert.True(tags.Count > 1);
+        Assert.All(tags, tag => Assert.Equal(FieldRange.FlowCacheTag.Value, tag & FieldRange.FlowCacheTag.Mask));
+    }
+
     /// <summary>A trial's frame has the hash 0.</summary>
     [PrivilegedFact]
     public void Only_the_scout_is_learnt_from()
