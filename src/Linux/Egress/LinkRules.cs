@@ -12,9 +12,6 @@ internal static class LinkRules
     /// <summary>The link's index follows.</summary>
     public const string TablePrefix = "netdev meshnet_egress_";
 
-    /// <summary>Further destinations are looked up in the list.</summary>
-    private const int RecentMax = 1024;
-
     /// <summary>Unlike "ip ttl", this does not make every packet pass another test of its protocol.</summary>
     private const string Ttl = "@nh,64,8";
 
@@ -44,10 +41,10 @@ internal static class LinkRules
         string onLink = OnLinkIpv6(own);
         bool isUnknown = filtered.Routes is null && !plan.Settings.IsDryRun;
         IEnumerable<TransitPeer> exits = routes.Select(one => one.Exit).OfType<ExitHost>().Select(one => one.Peer);
-        string allow = $"{EgressTag.Set(EgressVerdict.Internet, link.Index)} accept";
-        string[] cached = routes.Any(route => route is { Rule.IsInternet: true, Exit: null }) ? fromOwn : [];
         return $$"""
-            {{ToInternet(allow)}}
+            chain internet {
+                {{EgressTag.Set(EgressVerdict.Internet, link.Index)}} accept
+            }
             {{string.Concat(exits.DistinctBy(peer => peer.Zone).Select(ToExit))}}
             {{Tagging("unserved", EgressVerdict.Unserved, link.Index)}}
             {{Tagging("unlisted", isUnknown ? EgressVerdict.RepliesOnly : EgressVerdict.Unlisted, link.Index)}}
@@ -71,7 +68,6 @@ internal static class LinkRules
             chain link {
                 {{hook}}
                 {{(plan.Settings.IsDryRun ? "" : Interlock.Release)}} {{Ttl}} {{EgressProbe.TimeToLive}} jump probes
-                {{string.Concat(cached.Select(source => $"{source} ip daddr . tcp dport @recent {allow}\n"))}}
                 {{(ipv4.Length > 0 ? string.Concat(fromOwn.Select(source => $"{source} {ipv4}\n")) : "")}}
                 meta protocol != ip goto other
                 {{string.Concat(fromOwn.Select(source => $"{source} goto unlisted\n"))}}
@@ -90,20 +86,6 @@ internal static class LinkRules
 
     private static string Tagging(string chain, EgressVerdict verdict, int number) =>
         $"chain {chain} {{\n{EgressTag.SetExpiring(verdict, number)}\n}}\n";
-
-    /// <summary>A hash of recent destinations spares the search of the list. A new list replaces the table.</summary>
-    private static string ToInternet(string allow) => $$"""
-        set recent {
-            type ipv4_addr . inet_service
-            size {{RecentMax}}
-            flags dynamic,timeout
-            timeout 1m
-        }
-        chain internet {
-            add @recent { ip daddr . tcp dport }
-            {{allow}}
-        }
-        """;
 
     /// <summary>
     /// The kernel's "fragmentation needed" would quote the next hop instead of the destination, so a datagram loses its

@@ -103,7 +103,7 @@ public sealed class EgressHostTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void A_recent_destination_opens_no_other_port_is_no_drift_and_ends_with_its_list()
+    public void An_allowed_destination_opens_no_other_port_is_no_drift_and_ends_with_its_list()
     {
         IPAddress server = IPAddress.Parse("203.0.113.1");
         _starting.Execute("ip", "route", "add", "default", "via", Listed);
@@ -111,7 +111,6 @@ public sealed class EgressHostTests : IDisposable
         Assert.Empty(_rules.Ensure(plan).Faults);
 
         Assert.Equal(["tcp/81"], RefusalsAfter(80, 80, 81));
-        Assert.Contains($"{server} . 80", _host.Execute("nft", "list ruleset netdev"), StringComparison.Ordinal);
         Assert.True(_rules.Ensure(plan).IsUnchanged);
 
         Assert.Empty(_rules.Ensure(PlanOf("internet tcp/443")).Faults);
