@@ -217,6 +217,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         }
 
         _site = pass == Pass.Change && _site is not null ? _site : _kernel.ReadSite();
+        _site = _site.WithAdvertised(_endpoints.View!.Nodes.GetValueOrDefault(_endpoints.View.Self)?.Vtep);
         FindLinks(isResync: pass != Pass.Change);
         _inheritsHold &= HoldsNewLinks;
     }

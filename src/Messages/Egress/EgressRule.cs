@@ -11,12 +11,13 @@ public sealed record EgressRule(IPNetwork? Subnet, bool IsInternet, PortRange? P
 
     /// <summary>
     /// The ranges that are not the internet. Outside of 2000::/3 no IPv6 address is, and 6to4 and Teredo addresses
-    /// can stand for private IPv4 ones.
+    /// can stand for private IPv4 ones. 168.63.129.16 is Azure's host agent, which gives out a machine's secrets.
     /// </summary>
     public static readonly ImmutableArray<IPNetwork> NotPublic =
     [
         .. ("0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.168.0.0/16 "
-            + "224.0.0.0/3 ::/3 2001::/32 2002::/16 4000::/2 8000::/1").Split(' ').Select(IPNetwork.Parse),
+            + "168.63.129.16/32 224.0.0.0/3 ::/3 2001::/32 2002::/16 4000::/2 8000::/1")
+            .Split(' ').Select(IPNetwork.Parse),
     ];
 
     public static IPNetwork Only(IPAddress address) => new(address, address.GetAddressBytes().Length * 8);

@@ -51,6 +51,10 @@ public sealed record EgressSite(ValueArray<IPNetwork> Local, ValueArray<IPAddres
         from protocol in ImmutableArray.Create("udp", "tcp")
         select new EgressRoute(new(EgressRule.Only(server), IsInternet: false, new(protocol, DnsPort, DnsPort)));
 
+    /// <summary>Behind 1:1 NAT, the address that this host advertises is on none of its links.</summary>
+    public EgressSite WithAdvertised(IPAddress? address) =>
+        address is null ? this : this with { Local = [.. Local.Union([EgressRule.Only(address)])] };
+
     public IEnumerable<EgressRoute> RoutesTo(IPAddress address, IEnumerable<EgressRoute> routes) =>
         routes.Where(route => route.Rule.Covers(address, Local));
 }
