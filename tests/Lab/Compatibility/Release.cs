@@ -4,7 +4,10 @@ namespace MeshNet.Lab.Tests.Compatibility;
 internal sealed record Release(string Commit, string Version)
 {
     /// <summary>Where upgrade tests start.</summary>
-    public static Release Last { get; } = new("69ac2196", "0.3.0");
+    public static Release Last { get; } = new("2e9725ac", "0.4.0");
+
+    /// <summary>Its ingress enters by the gateway bridge, and has a routing rule for each host.</summary>
+    public static Release Third { get; } = new("69ac2196", "0.3.0");
 
     /// <summary>Its token is the mesh's key, its public paths are in clear, and its ingress hides the client.</summary>
     public static Release Second { get; } = new("384aca21", "0.2.0");

@@ -30,7 +30,10 @@ public sealed class UpgradeTests : IAsyncLifetime
         UpgradeFrom(Release.Last, releaseKeepsClient: true);
 
     [LongFact]
-    public Task An_upgrade_can_skip_a_release() => UpgradeFrom(Release.Second, releaseKeepsClient: false);
+    public Task An_upgrade_can_skip_a_release() => UpgradeFrom(Release.Third, releaseKeepsClient: true);
+
+    [LongFact]
+    public Task An_upgrade_can_skip_several_releases() => UpgradeFrom(Release.Second, releaseKeepsClient: false);
 
     private async Task UpgradeFrom(Release release, bool releaseKeepsClient)
     {
