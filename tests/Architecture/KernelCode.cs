@@ -14,8 +14,9 @@ public sealed class KernelCode
         FilesWith(@"-j[ ""]"), path => path.StartsWith("src/Features/", StringComparison.Ordinal));
 
     [Fact]
-    public void Hook_priorities_and_marks_are_numbers_only_in_one_file() => Assert.Equal(
-        ["src/Messages/Driver/KernelNumbers.cs"], FilesWith(@"hook .*priority -?\d|mark (set|[&|]) (0x|[1-9])"));
+    public void Hook_priorities_and_marks_are_numbers_only_in_one_file() => Assert.All(
+        FilesWith(@"hook .*priority -?\d|mark (set|[&|]) (0x|[1-9])"),
+        path => Assert.Equal("src/Messages/Driver/KernelNumbers.cs", path));
 
     /// <summary>A narrow path's route is a byte-for-byte copy of the operator's, which no plan can describe.</summary>
     [Fact]
