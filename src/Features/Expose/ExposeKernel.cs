@@ -38,7 +38,7 @@ public sealed class ExposeKernel(OverlayHost host, NameServers servers, ushort v
         result.Try(KernelObject.Link, OverlayLinks.HostPrefix, () => EnsureLinks(isGuarded ? plan.Exposures : [], result));
         result.Add(Balance(plan.VirtualIps));
         EnsureServer(result);
-        EnsureResolved(plan.Exposures.FirstOrDefault()?.LinkName, result);
+        EnsureResolved(plan.Exposures.Items.FirstOrDefault()?.LinkName, result);
         return result;
     }
 
