@@ -84,7 +84,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
                 return Of(source, port, settings);
             }
 
-            (HostAddress chosen, string note) = new UnderlayChoice(host.Network.ListAddresses(), host.Network.SuggestAdvertised).First()
+            (HostAddress chosen, string note) = new UnderlayChoice(host.Network.ListAddresses(), host.Network.SuggestOutsideVpn).First()
                 ?? throw ControlException.BadRequest("this host has no default route, so no address can be chosen: give one with --advertise");
             return Of(chosen, port, settings) with { ChoiceNote = note };
         }

@@ -97,6 +97,33 @@ public sealed class HostNetwork(RoutingNetlink netlink)
         return addresses.Where(address => address.LinkName != "lo").ToArray() is [var only] ? only : null;
     }
 
+    /// <summary>
+    /// As <see cref="SuggestAdvertised"/>, but under a full-tunnel VPN the address of the default route that the VPN
+    /// overrides: hosts outside the VPN cannot reach the address inside it.
+    /// </summary>
+    public HostAddress? SuggestOutsideVpn()
+    {
+        HostAddress? routed = SuggestAdvertised();
+        Link[] uplinks = [.. netlink.Links.List().Where(link => !IsVpn(link))];
+        if (routed is null || uplinks.Any(link => link.Name == routed.LinkName))
+        {
+            return routed;
+        }
+
+        IReadOnlyList<HostAddress> addresses = ListAddresses();
+        IEnumerable<HostAddress> overridden =
+            from route in netlink.Routes.List()
+            where route.IsDefault
+            from link in uplinks.Where(link => link.Index == route.LinkIndex)
+            from address in addresses.Where(address => address.LinkName == link.Name)
+            where address.Address.AddressFamily == route.Destination.BaseAddress.AddressFamily
+            orderby address.Address.AddressFamily, route.Metric ?? 0, !address.Address.Equals(route.PreferredSource)
+            select address;
+        return overridden.FirstOrDefault(routed);
+    }
+
+    private static bool IsVpn(Link link) => link.Kind is "wireguard" or "tun" or "ovpn" or "ovpn-dco";
+
     private static bool IsLinkLocal(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6
         ? address.IsIPv6LinkLocal
         : address.GetAddressBytes() is [169, 254, _, _];
