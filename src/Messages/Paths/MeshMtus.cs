@@ -8,6 +8,7 @@ public sealed class MeshMtus(MeshView view)
 {
     private readonly HostPaths _paths = new(view);
     private int? _smallest;
+    private int? _smallestToRelays;
 
     /// <summary>The smallest path MTU of this host, the open hosts and those on its LAN. It applies where no route can limit a single path.</summary>
     public int Smallest => _smallest ??=
@@ -21,6 +22,10 @@ public sealed class MeshMtus(MeshView view)
 
     /// <summary>The most that this host sends to any other.</summary>
     public int Own => Math.Min(Common, Of(view.Self).Widest);
+
+    /// <summary>A neighbour on this host's LAN that is not open relays nothing, so its uplink does not count.</summary>
+    private int SmallestToRelays => _smallestToRelays ??=
+        view.Nodes.Where(host => host.Key == view.Self || _paths.IsOpen(host.Key)).Min(host => host.Value.UnderlayMtu);
 
     /// <summary>The largest MTU that more than half of the open hosts have. Linux does not fragment VXLAN over IPv6, so there it is the smallest.</summary>
     private int Majority
@@ -37,14 +42,14 @@ public sealed class MeshMtus(MeshView view)
     public PairMtu To(NodeId peer, bool isEncrypted = false) => To(peer, _paths.To(peer, isEncrypted) is VxlanRoute.Tunnelled, isEncrypted);
 
     /// <summary>
-    /// A pair has the lower of what its two ends have measured. Any open host may relay a tunnel, so none is wider than <see cref="Smallest"/>, or than either end's
+    /// A pair has the lower of what its two ends have measured. Any open host may relay a tunnel, so none is wider than <see cref="SmallestToRelays"/>, or than either end's
     /// tunnel to an open host.
     /// </summary>
     /// <param name="isTunnelled">To the peer's tunnel address, which a relay also uses for a peer that it has a plain path to.</param>
     public PairMtu To(NodeId peer, bool isTunnelled, bool isEncrypted)
     {
         int underlay = isTunnelled
-            ? Math.Min(Math.Min(Smallest, view.Nodes[peer].UnderlayMtu), Math.Min(InTunnel(view.Self, peer), InTunnel(peer, view.Self)))
+            ? Math.Min(Math.Min(SmallestToRelays, view.Nodes[peer].UnderlayMtu), Math.Min(InTunnel(view.Self, peer), InTunnel(peer, view.Self)))
             : Math.Min(Of(view.Self).To(peer), Of(peer).To(view.Self));
         int vxlan = underlay - (isTunnelled || isEncrypted ? OverlayPlan.TunnelOverhead : 0);
         return new(underlay, vxlan, vxlan - OverlayPlan.Overhead(isTunnelled ? TunnelAddresses.Sources.BaseAddress : view.Nodes[view.Self].Vtep));

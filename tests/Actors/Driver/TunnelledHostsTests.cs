@@ -100,6 +100,19 @@ public sealed class TunnelledHostsTests
         Assert.Equal(expected, string.Join(' ', Enumerable.Range(1, 4).Where(host => narrow.ContainsKey(Mesh.Node(host))).Select(host => $"{host}:{narrow[Mesh.Node(host)]}")));
     }
 
+    [Fact]
+    public void A_neighbours_narrow_uplink_does_not_limit_the_tunnel_to_an_open_host()
+    {
+        IPAddress own = IPAddress.Parse("172.30.0.1");
+        MeshView view = With(With(View(), 1, OnLan(3, own, s_private)), 3, OnLan(1, s_private, own));
+
+        Assert.True(new HostPaths(view).IsPlain(view.Self, Mesh.Node(3)));
+        Assert.Equal(1500, new MeshMtus(view).To(Mesh.Node(2), isTunnelled: true, isEncrypted: false).Underlay);
+
+        static PathsRecord OnLan(int peer, IPAddress from, IPAddress to) =>
+            s_translated with { Links = s_translated.Links.Add(Mesh.Node(peer), new(from, new(to, 7946), true)) };
+    }
+
     private static MeshView View(params string[] options)
     {
         MeshView view = Mesh.OfNodes(2).WithNode(3, $"{s_shared}", mtu: 1400).WithMacs().WithDemo(0, options).WithEndpoint(2, owner: 2).WithEndpoint(3, owner: 3).View();
