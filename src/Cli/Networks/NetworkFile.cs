@@ -47,9 +47,9 @@ internal static class NetworkFile
         AuxiliaryAddresses = request.AuxiliaryAddresses,
     };
 
-    /// <summary>The open network that has this name; names are case-insensitive.</summary>
+    /// <summary>The network that holds this name; names are case-insensitive.</summary>
     public static NetworkRow? Find(IEnumerable<NetworkRow> networks, string name) =>
-        networks.FirstOrDefault(network => network.State == "open" && network.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        networks.FirstOrDefault(network => network.State is "open" or "subnet taken" && network.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>One phrase for each field that the file sets and the network has otherwise.</summary>
     public static IEnumerable<string> Differences(NetworkSpec wanted, NetworkRow actual)

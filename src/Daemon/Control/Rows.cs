@@ -238,7 +238,13 @@ public static class Rows
         record.Aliases.Select(NameComparer.Fold).Except([NameComparer.Fold(record.Name), EndpointRecord.ShortId(record.ContainerId)], StringComparer.Ordinal)
             .Concat(network.DriverOptions.SharesNames ? [NameComparer.Fold(record.Name)] : []);
 
-    private static string State(NetworkView network) => network.Closing ? "closing" : network.NameLoses ? "name taken" : "open";
+    private static string State(NetworkView network) => network switch
+    {
+        { Closing: true } => "closing",
+        { NameLoses: true } => "name taken",
+        { SubnetLoses: true } => "subnet taken",
+        _ => "open",
+    };
 
     public static string NameOf(MeshView view, NodeId node) =>
         view.Nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : node.ToShortString();

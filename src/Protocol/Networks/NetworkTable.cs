@@ -438,6 +438,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
 
             NetworkView view = new(id, state.Record, state.Creator, state.Closing, state.NameLoses, state.Endpoints.All)
             {
+                SubnetLoses = state.SubnetWinner is not null,
                 Uses = state.Uses,
                 VirtualIps = state.VirtualIps,
                 Listening = state.Listening,

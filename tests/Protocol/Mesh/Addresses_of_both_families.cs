@@ -86,6 +86,7 @@ public sealed class Addresses_of_both_families
         _cluster.Pass(TimeSpan.FromSeconds(3));
         Refused refused = Assert.IsType<Refused>(_cluster.Run(1, two, "two", "web"));
         Assert.Contains("network two (172.31.0.0/24, fd00:1::/64) overlaps network one (172.30.0.0/24, fd00:1::/64)", refused.Reason, StringComparison.Ordinal);
+        Assert.Equal(two, _cluster.Machine(0).View.Networks.Values.Single(network => network.SubnetLoses).Id);
     }
 
     private NetworkId Make(string name, string ipv6, int host = 0, string ipv4 = "172.30.0.0/24")
