@@ -12,6 +12,10 @@ internal sealed class JoinAttempt(SwimContext context)
     private bool _isReached;
     private bool _rejected;
     private string? _refusal;
+    private bool _hasSucceeded;
+
+    /// <summary>This start is made for a join that no member has accepted yet.</summary>
+    public bool IsOutside => context.Identity.IsJoining && !_hasSucceeded && !context.Table.KnowsOthers;
 
     public bool IsWaiting => _contact is not null;
 
@@ -70,6 +74,7 @@ internal sealed class JoinAttempt(SwimContext context)
         }
 
         context.Raise(new MembershipEvent.JoinSucceeded(_contact, context.Table.Count));
+        _hasSucceeded = true;
         _contact = null;
     }
 

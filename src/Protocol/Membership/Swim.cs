@@ -108,6 +108,9 @@ public sealed class Swim
             _leaveUntil = now + _context.Options.LeaveTime;
             _leaveAgainAt = now + (_context.Options.LeaveTime / 3);
         }
+
+        // An interrupted command may be repeated after the announcement has ended.
+        _leaveUntil ??= now;
     });
 
     /// <summary>Removes a member permanently, as an epoch decided: nothing under its id is accepted again.</summary>
@@ -265,7 +268,7 @@ public sealed class Swim
 
     private void Answer(Probe probe, NodeId from, ulong startNonce, IPEndPoint source)
     {
-        if (probe.Target == default && _context.Identity.IsJoining && !_context.Table.KnowsOthers)
+        if (probe.Target == default && _join.IsOutside)
         {
             _join.Called(source);
             return;
@@ -288,7 +291,7 @@ public sealed class Swim
 
     private IWireMessage Admit(MemberClaim joiner)
     {
-        if (_context.Identity.IsJoining && !_context.Table.KnowsOthers)
+        if (_join.IsOutside)
         {
             return new JoinRefusal("is not in the mesh, but trying to join it too: join through a host whose 'meshnet status' says ready");
         }

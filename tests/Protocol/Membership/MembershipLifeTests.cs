@@ -100,6 +100,19 @@ public sealed class MembershipLifeTests
     }
 
     [Fact]
+    public void A_leave_that_is_repeated_is_answered_again()
+    {
+        SwimCluster cluster = SwimCluster.Formed(2, 10);
+        SwimNode leaver = cluster.Nodes[1];
+        leaver.Do(swim => swim.Leave(cluster.Now));
+        cluster.RunFor(Soon);
+
+        leaver.Do(swim => swim.Leave(cluster.Now));
+
+        Assert.Equal(2, leaver.Events.OfType<MembershipEvent.LeaveAnnounced>().Count());
+    }
+
+    [Fact]
     public void A_node_that_left_may_join_again()
     {
         SwimCluster cluster = SwimCluster.Formed(5, 5);
