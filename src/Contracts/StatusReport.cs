@@ -4,7 +4,10 @@ using System.Text.Json.Serialization;
 namespace MeshNet.Contracts;
 
 /// <summary>What <c>meshnet status</c> shows.</summary>
-/// <param name="State">"not in a mesh", "joining", "ready", "quarantined" or "removed".</param>
+/// <param name="State">
+/// "not in a mesh", "joining", "ready", "read-only", "shut out", "leaving", "quarantined", "removed" or
+/// "not answering".
+/// </param>
 /// <param name="Notices">Recent events of note, oldest first.</param>
 /// <param name="Problems">What is wrong and what to do about it; empty when healthy.</param>
 public sealed record StatusReport(

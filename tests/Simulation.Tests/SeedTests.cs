@@ -49,8 +49,8 @@ public sealed class SeedTests
     [InlineData(1891775881, 9)] // Four hosts join through a removed one, and reach only each other.
     [InlineData(3799147578, 3, true)] // No rollback is injected that loses a grant of which only some hosts know.
     [InlineData(439965254, 5)] // Both sides of a partition rotate the key, and the hosts with the lower one move.
-    [InlineData(3736696872, 3, true)] // No host is told to leave before it has received the mesh's state.
-    [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet, and cannot report it.
+    [InlineData(3736696872, 3, true)] // A host is told to leave before it has received the mesh's state.
+    [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet.
     [InlineData(1210139299, 3)] // A user's network is served in place of a mirror, and gets containers at once.
     [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
     [InlineData(2371272287, 3, true)] // Two networks share a subnet, and an engine refuses the mirror of one of them.

@@ -427,18 +427,13 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private GossipStatus Status() => new(
         _machine.IsSynced,
-        _machine.Quarantine,
-        _machine.IsRemoved,
+        _machine.Standing,
         _machine.Replicas.RootHash,
         _machine.Replicas.Logs.Count(),
         _machine.Replicas.Logs.Sum(log => log.Count),
         _setup.Health.Error ?? _machine.StoreShortage)
     {
         Addresses = _machine.AddressUse,
-        IsJoining = _machine.IsJoining,
-        IsLeaving = _machine.IsLeaving,
-        HasLeft = _machine.Replicas.HasLeft(_machine.Self),
-        IsLeftOut = _machine.IsLeftOut,
         Unreadable = _machine.Unreadable,
     };
 

@@ -99,11 +99,11 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         return identity;
     }
 
-    /// <summary>Overwrites the stored secret with the current one, because the old one may have leaked.</summary>
+    /// <summary>Stores the current name, and the current secret, because the old one may have leaked.</summary>
     /// <exception cref="StoreException">The write failed.</exception>
     public void Renew(NodeIdentity identity, ClusterSecret secret)
     {
-        if (!identity.Secret.Equals(secret))
+        if (!identity.Secret.Equals(secret) || identity.Name != ReadMember().Name)
         {
             store.Commit([new StoreWrite(Bucket, NodeKey, Encode(identity with { Secret = secret }))]);
         }

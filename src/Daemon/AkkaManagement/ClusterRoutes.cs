@@ -22,7 +22,6 @@ public static class ClusterRoutes
 
     internal const string PlainText = "text/plain; charset=utf-8";
 
-    private const string Ready = "ready";
 
     internal static readonly RouteParameter MemberAddress = new("address", "`akka://meshnet@HOST:PORT` or `meshnet@HOST:PORT`", "akka://meshnet@192.0.2.10:7947");
 
@@ -108,11 +107,10 @@ public static class ClusterRoutes
         return ClusterView.Find(view, address) ?? throw ControlException.NotFound($"Member [{address}] not found");
     }
 
-    /// <summary>Ready means that the host accepts work: it is in a mesh and not in quarantine.</summary>
     private static async Task ReadyAsync(HttpContext context, IMeshControl control)
     {
         StatusReport status = await control.StatusAsync(context.RequestAborted).ConfigureAwait(false);
-        if (status.State != Ready)
+        if (status.State != HostState.Ready)
         {
             context.Response.StatusCode = StatusCodes.Status500InternalServerError;
             context.Response.ContentType = PlainText;

@@ -9,6 +9,7 @@ using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Transport;
 using MeshNet.Linux.Host;
 using MeshNet.Protocol.Bootstrap;
+using MeshNet.Protocol.Lifecycle;
 
 namespace MeshNet.Daemon.Bootstrap;
 
@@ -208,7 +209,8 @@ internal sealed class BootstrapService : IAsyncDisposable
     {
         try
         {
-            if (_presence.Rows.IsErasable || await _presence.GossipAsync(stop).ConfigureAwait(false) is not { IsOut: false, Quarantine: null })
+            if (_presence.Life.Phase != HostPhase.Member
+                || await _presence.StandingAsync(stop).ConfigureAwait(false) is not { IsOut: false, IsRetired: false })
             {
                 _exchange.Use(null);
                 return _memberProblems = [];

@@ -11,6 +11,7 @@ using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Bootstrap;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Daemon.Bootstrap;
@@ -169,7 +170,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     }
 
     private async Task<JoinSecret> KeyAsync(CancellationToken cancellation) =>
-        await _presence.GossipAsync(cancellation).ConfigureAwait(false) is { IsOut: false } && !_presence.Rows.IsErasable
+        await _presence.StandingAsync(cancellation).ConfigureAwait(false) is { IsOut: false } && _presence.Life.Phase == HostPhase.Member
             ? await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)
             : throw ControlException.Conflict(
                 "this host is still joining its mesh, has left or was removed, so it cannot invite others: "

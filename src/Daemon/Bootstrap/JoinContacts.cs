@@ -4,7 +4,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Addresses;
-using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Lifecycle;
 
 namespace MeshNet.Daemon.Bootstrap;
 
@@ -42,23 +42,36 @@ internal static class JoinContacts
     }
 
     /// <summary>A join on a member: it calls those addresses now, and again whenever it is cut off.</summary>
-    public static async Task<string> AlsoTryAsync(MeshPresence presence, string text, ILoggingAdapter log, CancellationToken cancellation)
+    public static async Task<string> AlsoTryAsync(
+        MeshPresence presence, JoinCommand command, ILoggingAdapter log, CancellationToken cancellation)
     {
         RunningMesh mesh = presence.Mesh();
-        ImmutableArray<SeedName> names = Parse(text);
-        bool isNew = Remember(presence, text, log);
+        ImmutableArray<SeedName> names = Parse(command.Address);
+        bool isNew = Remember(presence, command.Address, log);
         mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
 
         // The addresses are called all the same, because a leave needs another host to finish.
-        if ((await presence.GossipAsync(cancellation).ConfigureAwait(false)).IsLeaving)
+        HostStanding standing = await presence.StandingAsync(cancellation).ConfigureAwait(false);
+        if (standing.Phase == HostPhase.Leaving)
         {
-            throw ControlException.Conflict($"{MeshProblems.LeaveUnfinished.Message}, then join", RefusalCode.NotReady);
+            throw ControlException.Conflict($"{standing.Problem}, then join", RefusalCode.NotReady);
+        }
+
+        string called = Printable.List([.. names.Select(name => name.Text)]);
+        if (command.Token.Length == 0 && !names.IsEmpty)
+        {
+            return $"calling {called} for a minute: 'meshnet node ls' shows a host there once it answers or has joined";
+        }
+
+        if (standing.Problem is { } problem)
+        {
+            throw ControlException.Conflict($"{problem}", RefusalCode.NotReady);
         }
 
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
         return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
-            ? $"{joined}. It now looks for other hosts of the mesh at "
-                + $"{Printable.List([.. names.Select(name => name.Text)])}: 'meshnet node ls' shows those that answer"
+            ? $"{joined}. It now looks for other hosts of the mesh at {called}: "
+                + "'meshnet node ls' shows those that answer"
             : $"{joined}, and nothing was changed";
     }
 

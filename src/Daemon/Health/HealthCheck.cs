@@ -28,7 +28,7 @@ internal sealed class HealthCheck(DaemonContext context)
             context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.DockerApi?.Problem, context.Failures?.Problem,
             DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), Platform.Problem,
         ];
-        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>());
+        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>().Distinct());
         return ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
     }
 
@@ -48,8 +48,7 @@ internal sealed class HealthCheck(DaemonContext context)
 
     private static IEnumerable<Problem?> OfStore(GossipStatus gossip) =>
     [
-        gossip.Quarantine is { } reason ? (gossip.Removed ? MeshProblems.Removed : MeshProblems.Quarantined).Raise("", reason) : null,
-        gossip is { IsLeaving: true, Quarantine: null } ? MeshProblems.LeaveUnfinished.Raise("") : null,
+        gossip.Standing.Problem,
         gossip.StoreError is { } error ? MeshProblems.StoreUnwritable.Raise("", error) : null,
         .. gossip.Unreadable,
     ];
@@ -57,9 +56,7 @@ internal sealed class HealthCheck(DaemonContext context)
     private static IEnumerable<Problem?> OfEpoch(EpochReport epoch, MembershipView members) =>
     [
         .. Rows.Epoch(epoch).Removals.Where(removal => !removal.Settled).Select(removal => EpochProblems.RemovalPending.Raise(removal.Name, removal.Describe())),
-        .. from member in members.Members.Values
-           where member.Status != MemberStatus.Left && epoch.Undecided.Contains(member.Id)
-           select EpochProblems.RemovalUndecided.Raise(member.Name, member.Name),
+        .. EpochProblems.OfUndecided(epoch, members),
         epoch.Voters.Any(voter => members.Members.GetValueOrDefault(voter) is { Status: not MemberStatus.Left }) ? null : EpochProblems.NoVoters.Raise(""),
     ];
 

@@ -1,24 +1,25 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
-using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Underlay;
+using MeshNet.Protocol.Lifecycle;
 
 namespace MeshNet.Daemon.Health;
 
 /// <summary>Combines all actors' statuses into one report, to which <see cref="HealthCheck"/> adds the problems.</summary>
 public static class StatusReporter
 {
-    public static StatusReport Report(RunningMesh mesh, IEnumerable<DaemonFeature> features, ActorAnswers answers)
+    public static StatusReport Report(
+        RunningMesh mesh, HostLife life, IEnumerable<DaemonFeature> features, ActorAnswers answers)
     {
         Member[] members = [.. answers.Members?.Members.Values ?? []];
         StatusReport report = new(
             ProductVersion.Text,
-            State(answers.Gossip),
+            HostState.Of(life.Shown(answers.Gossip?.Standing), isStoreWritable: answers.Gossip?.StoreError is null),
             mesh.Identity.Node.Name,
             mesh.Identity.Node.Id.ToString(),
             mesh.Identity.Node.Cluster.ToString(),
@@ -49,14 +50,6 @@ public static class StatusReporter
         [],
         [],
         ImmutableSortedDictionary<string, long>.Empty);
-
-    private static string State(GossipStatus? gossip) => gossip switch
-    {
-        null => HostState.NotAnswering,
-        { Removed: true } => HostState.Removed,
-        { Quarantine: not null } => HostState.Quarantined,
-        _ => HostState.Ready,
-    };
 
     private static string Docker(DockerStatus? docker) => docker switch
     {

@@ -1,22 +1,22 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors.Identity;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Bootstrap;
 using MeshNet.Daemon.Mesh;
-using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
+using MeshNet.Protocol;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Random;
 
 namespace MeshNet.Daemon.Lifecycle;
 
-/// <summary>Creates or joins a mesh. A failed or interrupted attempt is rolled back completely.</summary>
+/// <summary>Finds the address, the key and the contacts for an <see cref="EntryProcedure"/>.</summary>
 internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 {
     /// <summary>A join tries no further contact after this long, so that it ends before the command line's timeout.</summary>
@@ -25,24 +25,17 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private readonly ILoggingAdapter _log = context.System.Log;
     private readonly InvitationRedeemer _redeemer = new(context.Settings.GossipPort);
 
-    private volatile bool _isEntering;
-
     /// <summary>What <c>--advertise-external</c> gave to the init or join in progress.</summary>
     private ExternalAddress? _externalFlag;
-
-    /// <summary>An init or join is in progress.</summary>
-    public bool IsEntering => _isEntering;
-
-    private DaemonTimes Times => context.Times;
 
     /// <returns>The <see cref="UnderlayLink.ChoiceNote"/>.</returns>
     public async Task<string> FoundAsync(string advertise, string external, CancellationToken interrupted)
     {
-        RefuseInside();
+        await RefuseInsideAsync(interrupted).ConfigureAwait(false);
         await UseExternalAsync(external, interrupted).ConfigureAwait(false);
         UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
         ClusterSecret? secret = await BootstrapSecretAsync(interrupted).ConfigureAwait(false);
-        await BecomeAsync(NewToken(secret), advertise, underlay, founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
+        await BecomeAsync(NewToken(secret), advertise, underlay, contact: null, interrupted).ConfigureAwait(false);
         return underlay.ChoiceNote;
     }
 
@@ -50,9 +43,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     /// <param name="route">A seed's address, whose route decides which address this host advertises.</param>
     public async Task FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken interrupted)
     {
-        RefuseInside();
+        await RefuseInsideAsync(interrupted).ConfigureAwait(false);
         await UseExternalAsync("", interrupted).ConfigureAwait(false);
-        await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), founds: true, () => SettleAsync(interrupted), interrupted).ConfigureAwait(false);
+        await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), contact: null, interrupted).ConfigureAwait(false);
     }
 
     /// <returns>This host's former id, if it was still stored; else empty. Null if it is a member already.</returns>
@@ -61,14 +54,14 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         bool needsToken = command.Token.Length > 0 || presence.Inside is null;
         (JoinToken? token, Invitation? invitation) = needsToken ? ParseCredential(command.Token) : default;
         ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
-        if (presence.Inside is { } mesh && await presence.GossipAsync(interrupted).ConfigureAwait(false) is { IsOut: false } gossip)
+        if (presence.Inside is { } mesh && await presence.StandingAsync(interrupted).ConfigureAwait(false) is { IsOut: false } standing)
         {
-            if (gossip.Quarantine is null && (!needsToken || mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster)))
+            if (!standing.IsRetired && (!needsToken || mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster)))
             {
                 return null;
             }
 
-            RefuseInside();
+            await RefuseInsideAsync(interrupted).ConfigureAwait(false);
         }
 
         if (!needsToken)
@@ -138,9 +131,6 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         }
     }
 
-    private async Task<string> ExplainSilenceAsync(IPEndPoint contact, IPEndPoint own, CancellationToken cancellation) =>
-        JoinFailure.Explain(contact, own, await context.Adapters.Diagnostics.ConnectAsync(contact, cancellation).ConfigureAwait(false));
-
     /// <summary>The join stands even if this fails.</summary>
     /// <param name="issuer">The addresses of an invitation's issuer; none for a token.</param>
     private async Task NoteAdmissionAsync(string id, IPEndPoint[] issuer)
@@ -169,10 +159,10 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             IPEndPoint contact = contacts[next];
             UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact.Address);
             former += await ForgetIfOutAsync(interrupted).ConfigureAwait(false);
-            RefuseInside();
+            await RefuseInsideAsync(interrupted).ConfigureAwait(false);
             try
             {
-                await BecomeAsync(token, advertise, underlay, founds: false, () => MeetAsync(contact, interrupted), interrupted).ConfigureAwait(false);
+                await BecomeAsync(token, advertise, underlay, contact, interrupted).ConfigureAwait(false);
                 return former;
             }
             catch (ControlException failed) when (next + 1 < contacts.Length && Stopwatch.GetElapsedTime(began) < s_furtherContacts && !interrupted.IsCancellationRequested)
@@ -189,51 +179,43 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         _externalFlag = flag.Length > 0 ? external : null;
     }
 
-    private void RefuseInside()
+    private async Task RefuseInsideAsync(CancellationToken cancellation)
     {
         if (presence.Inside is { Identity.Node: { } node })
         {
-            throw ControlException.Conflict($"this host is already in mesh {node.Cluster} as {node.Name}: to take it out, run 'meshnet leave'", RefusalCode.AlreadyInMesh);
+            string advice = (await presence.StandingAsync(cancellation).ConfigureAwait(false)).AdviceToExit;
+            throw ControlException.Conflict(
+                $"this host is already in mesh {node.Cluster} as {node.Name}: {advice}", RefusalCode.AlreadyInMesh);
         }
     }
 
     /// <summary>A host that has left or was removed gets a new id, and may assert that the old one is off (R22).</summary>
     private async Task<string> ForgetIfOutAsync(CancellationToken cancellation)
     {
-        if (presence.Inside is not { } mesh || !(await presence.GossipAsync(cancellation).ConfigureAwait(false)).IsOut)
+        if (presence.Inside is not { } mesh
+            || await presence.StandingAsync(cancellation).ConfigureAwait(false) is not { IsOut: true } standing)
         {
             return "";
         }
 
-        await presence.ForgetAsync().ConfigureAwait(false);
+        await presence.RunAsync(new ForgetProcedure(presence.Life, standing.Phase), cancellation).ConfigureAwait(false);
         return mesh.Identity.Node.Id.ToString();
     }
 
-    /// <summary>Creates an identity in a mesh and starts the actors with it.</summary>
-    /// <param name="meet">Runs after the actors have started, and commits the init or join.</param>
+    /// <param name="contact">Null for an init.</param>
     private async Task BecomeAsync(
-        JoinToken token, string advertise, UnderlayLink underlay, bool founds, Func<Task> meet, CancellationToken interrupted)
+        JoinToken token, string advertise, UnderlayLink underlay, IPEndPoint? contact, CancellationToken interrupted)
     {
-        _isEntering = true;
+        NodeId id = new(new CryptoRandom().NextUInt128());
+        EntryProcedure entry = new(presence.Life, context.Store.Read, context.Times, id, contact);
+        ProcedureRunner runner = new(context, presence) { CreateIdentity = Create };
         try
         {
-            if (presence.Rows.IsErasable)
-            {
-                // The previous attempt ended while the store was unwritable.
-                presence.Erase();
-            }
-
-            // Earlier versions read only an address here.
-            presence.Rows.Begin(AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString(), founds, underlay.Last, _externalFlag);
-            NodeId id = new(new CryptoRandom().NextUInt128());
-            context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
-            await presence.EnterAsync(interrupted).ConfigureAwait(false);
-            await meet().ConfigureAwait(false);
+            await runner.RunAsync(entry, interrupted).ConfigureAwait(false);
         }
         catch (Exception error)
         {
-            _log.Info("the init or join was undone: {0}", error.Message);
-            await presence.UndoAsync().ConfigureAwait(false);
+            _log.Info("the init or join failed: {0}", error.Message);
             if (error is PortException)
             {
                 throw ControlException.Conflict(error.Message, RefusalCode.InUse);
@@ -246,91 +228,13 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
             throw;
         }
-        finally
+
+        void Create(ImmutableArray<StoreWrite> rows)
         {
-            _isEntering = false;
-        }
-    }
-
-    /// <summary>Commits an init: the mesh's state exists as soon as the actors respond.</summary>
-    private async Task SettleAsync(CancellationToken interrupted)
-    {
-        // A new mesh is private from its start. The answer to the next question comes after this one is handled.
-        presence.Mesh().Parts.Mesh.Tell(new DescribeEncryption(EncryptionStage.Required), ActorRefs.NoSender);
-        await presence.GossipAsync(interrupted).ConfigureAwait(false);
-        presence.Rows.Settle();
-    }
-
-    /// <summary>Joins through a member and waits for the mesh's state. From the first request on, other hosts may know this one.</summary>
-    private async Task MeetAsync(IPEndPoint contact, CancellationToken interrupted)
-    {
-        try
-        {
-            MembershipEvent outcome = await presence.AskMembershipAsync(new JoinCluster(contact), interrupted).ConfigureAwait(false);
-            if (outcome is MembershipEvent.JoinFailed failed)
-            {
-                string why = !failed.IsUnanswered ? "" : ". " + await ExplainSilenceAsync(contact, presence.Mesh().Underlay.Address, interrupted).ConfigureAwait(false);
-                throw ControlException.Conflict(failed.Reason + why, RefusalCode.JoinFailed);
-            }
-
-            await WaitUntilSyncedAsync(interrupted).ConfigureAwait(false);
-            presence.Rows.Settle();
-        }
-        catch (Exception error)
-        {
-            string rest = await RollBackAsync().ConfigureAwait(false);
-            if (rest.Length > 0)
-            {
-                string undone = error is OperationCanceledException ? "the join was interrupted, so it was undone" : error.Message;
-                throw (error as ControlException)?.With(undone + rest) ?? ControlException.Unavailable(undone + rest, error);
-            }
-
-            throw;
-        }
-    }
-
-    private async Task WaitUntilSyncedAsync(CancellationToken interrupted)
-    {
-        using CancellationTokenSource limit = new(Times.Sync);
-        while (await presence.GossipAsync(interrupted).ConfigureAwait(false) is var gossip and not { Synced: true, IsJoining: false })
-        {
-            // A new key is made only for hosts whose join is complete, so the rest of the state would arrive unreadable.
-            if (gossip.IsLeftOut)
-            {
-                throw ControlException.Conflict(
-                    "the mesh's key was rotated during this join, so the join was undone: run 'meshnet token' on a host of the mesh, and paste what it prints",
-                    RefusalCode.JoinFailed);
-            }
-
-            if (limit.IsCancellationRequested)
-            {
-                throw ControlException.Late(
-                    $"the mesh's state did not arrive within {Times.Sync.TotalSeconds:0} s, so the join was undone: run 'meshnet doctor' on both hosts to see "
-                    + "which paths between them are blocked, then join again");
-            }
-
-            await Task.Delay(20, interrupted).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Leaves after a failed join, with a short timeout: other hosts may know this one even if no reply came.</summary>
-    /// <returns>What the operator must do if no other host confirmed; otherwise empty.</returns>
-    private async Task<string> RollBackAsync()
-    {
-        RunningMesh mesh = presence.Mesh();
-        try
-        {
-            await mesh.Parts.Mesh.AskAsync<Acknowledged>(
-                "the mesh state", LeaveMesh.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
-            await mesh.Parts.Membership.AskAsync<MembershipEvent>(
-                "the membership actor", LeaveCluster.Instance, Times.TakeBack, CancellationToken.None).ConfigureAwait(false);
-            return "";
-        }
-        catch (ControlException unconfirmed)
-        {
-            string rest = $"the other hosts may still list this one: run 'meshnet node rm {mesh.Identity.Node.Id}' on one of them";
-            _log.Warning("a join could not be undone ({0}): {1}", unconfirmed.Message, rest);
-            return $"; {rest}";
+            // Earlier versions read only an address here.
+            string address = AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString();
+            presence.Rows.Begin(rows, address, underlay.Last, _externalFlag);
+            context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));
         }
     }
 

@@ -14,14 +14,12 @@ using MeshNet.Diagnostics.Trace;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Logging;
 using MeshNet.Protocol.Events;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Daemon.Lifecycle;
 
-/// <summary>
-/// Implements the management API's operations. Init, join and leave run one at a time; one that fails, is interrupted or times out is rolled back, so that the next
-/// starts from a clean host.
-/// </summary>
+/// <summary>Implements the management API's operations. Init, join and leave run one at a time.</summary>
 public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 {
     private readonly DaemonContext _context;
@@ -43,7 +41,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         _health = new HealthCheck(context);
         _presence = new MeshPresence(context, plugin);
         _entry = new MeshEntry(context, _presence);
-        _removal = new NodeRemoval(context.Adapters, _presence);
+        _removal = new NodeRemoval(context.Times, _presence);
         _invitations = new InvitationIssuer(context, _presence);
         _tokens = new MeshTokens(context, _presence);
         _services = [.. context.Features.Select(feature => feature.Service?.Invoke(_presence))];
@@ -65,7 +63,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
     public async Task ResumeAsync()
     {
-        await _presence.ResumeAsync(_ending.Token).ConfigureAwait(false);
+        ResumeProcedure resume = new(_presence.Life, _context.Store.Read);
+        await _presence.RunAsync(resume, _ending.Token).ConfigureAwait(false);
         _invitations.Load();
         _bootstrap = _context.Settings.Bootstrap is { } settings ? new(_context, settings, _presence, this, _removal) : null;
     }
@@ -81,7 +80,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         {
             answers = await ActorAnswers.GatherAsync(mesh.Parts, Features, _context.Times.Status, cancellation)
                 .ConfigureAwait(false);
-            report = Entered(StatusReporter.Report(mesh, Features, answers));
+            report = StatusReporter.Report(mesh, _presence.Life, Features, answers);
         }
         else
         {
@@ -96,9 +95,6 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         };
     }
 
-    /// <summary>Reports "joining" while an init or join can still be rolled back.</summary>
-    private StatusReport Entered(StatusReport report) => _entry.IsEntering ? report with { State = HostState.Joining } : report;
-
     public Task<string> InitAsync(InitRequest request, CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
         string note = await _entry.FoundAsync(request.Advertise, request.AdvertiseExternal, interrupted).ConfigureAwait(false);
@@ -112,7 +108,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
         {
-            return await JoinContacts.AlsoTryAsync(_presence, command.Address, _context.System.Log, interrupted).ConfigureAwait(false);
+            return await JoinContacts.AlsoTryAsync(_presence, command, _context.System.Log, interrupted).ConfigureAwait(false);
         }
 
         JoinContacts.Remember(_presence, command.Address, _context.System.Log);
@@ -173,9 +169,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
         MeshView view = await ViewAsync(interrupted).ConfigureAwait(false);
-        await AskAsync<Acknowledged>(LeaveMesh.Instance, interrupted).ConfigureAwait(false);
-        await _presence.AskMembershipAsync(LeaveCluster.Instance, interrupted).ConfigureAwait(false);
-        await _presence.ForgetAsync().ConfigureAwait(false);
+        await _presence.RunAsync(new LeaveProcedure(_presence.Life, _context.Times), interrupted).ConfigureAwait(false);
+        _context.System.Log.Info("this host has left its mesh");
         string[] kept =
             [.. view.Networks.Values.Where(one => view.Bindings.ContainsValue(one.Id)).Select(one => one.Record.Name)];
         string note = $"\nDocker may keep the networks {Printable.List(kept)}, on which no container can start now: "
@@ -370,7 +365,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
         catch (OperationCanceledException) when (_ending.IsCancellationRequested)
         {
-            throw new ControlException(503, "the daemon is stopping, so the command was undone: start the daemon and run the command again");
+            throw new ControlException(503, "the daemon is stopping, so the command did not finish: start the daemon and run the command again");
         }
     }
 }

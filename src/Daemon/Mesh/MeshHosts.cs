@@ -9,8 +9,6 @@ namespace MeshNet.Daemon.Mesh;
 /// <summary>Sends requests to the mesh's members. A host that does not respond yields a result with the reason.</summary>
 internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
 {
-    private const int DigitsMin = 4;
-
     public async IAsyncEnumerable<HostResult> AskAllAsync(
         HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -40,12 +38,7 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
 
     private static Member Find(Member[] members, string host)
     {
-        Member[] found = [.. members.Where(member => member.Name == host)];
-        if (found.Length == 0 && host.Length >= DigitsMin)
-        {
-            found = [.. members.Where(member => member.Id.ToString().StartsWith(host, StringComparison.OrdinalIgnoreCase))];
-        }
-
+        Member[] found = HostNames.Find(members, host, member => (member.Id, member.Name));
         return found switch
         {
             [var one] => one,

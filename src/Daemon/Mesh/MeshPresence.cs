@@ -10,7 +10,8 @@ using MeshNet.Daemon.AdminCluster;
 using MeshNet.Daemon.Control;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
-using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Lifecycle;
+using MeshNet.Protocol.Lifecycle.Procedures;
 
 namespace MeshNet.Daemon.Mesh;
 
@@ -22,6 +23,8 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
 
     /// <summary>The state that the daemon persists across restarts.</summary>
     public NodeRows Rows { get; } = new(context.Store);
+
+    public HostLife Life { get; } = new();
 
     /// <summary>The mesh that this host is in, if it is in one.</summary>
     public RunningMesh? Inside => _mesh;
@@ -42,95 +45,34 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
         ?? throw ControlException.Conflict(
             "the admin cluster is off on this host, so it cannot query other hosts: set meshnet.admin.enabled to on, and restart the daemon", RefusalCode.Unsupported);
 
-    /// <summary>Resumes after a restart, re-entering the mesh if this host was in one.</summary>
-    public async Task ResumeAsync(CancellationToken cancellation)
-    {
-        if (Rows.IsErasable && !Rows.Founds && MeshLoader.HasJoined(context.Store.Read))
-        {
-            // Any member can deliver the mesh's state long before the contact replies. Erasing this host now would leave a dead voter.
-            _log.Warning("the daemon stopped during a join that other hosts had already accepted, so this host stays in the mesh: to take it out, run 'meshnet leave'");
-            Rows.Settle();
-        }
-        else if (Rows.IsErasable)
-        {
-            _log.Warning("the daemon stopped while this host was joining or leaving a mesh, so it is in none now: run 'meshnet init' or 'meshnet join'");
-            Erase();
-        }
+    /// <inheritdoc cref="ProcedureRunner.RunAsync"/>
+    public Task RunAsync(HostProcedure procedure, CancellationToken interrupted) =>
+        new ProcedureRunner(context, this).RunAsync(procedure, interrupted);
 
+    /// <inheritdoc cref="HostStep.Start"/>
+    public async Task<bool> StartAsync(CancellationToken cancellation)
+    {
         if (context.Identities.Read() is null)
         {
             _log.Info("this host is not in a mesh: {0}", context.Settings.Bootstrap is null ? "run 'meshnet init' or 'meshnet join'" : "it has seeds to look for one");
             plugin.Tell(MeshAbsent.Instance);
+            return false;
         }
-        else
-        {
-            await EnterAsync(cancellation).ConfigureAwait(false);
-        }
-    }
 
-    /// <summary>Starts the actors with the identity that is on the disk.</summary>
-    public async Task EnterAsync(CancellationToken cancellation)
-    {
         RunningMesh mesh = await RunningMesh.StartAsync(context, cancellation).ConfigureAwait(false);
         _mesh = mesh;
         _log.Info(
             "this host is {0} ({1}) in mesh {2}, at {3}",
             mesh.Identity.Node.Name, mesh.Identity.Node.Id.ToShortString(), mesh.Identity.Node.Cluster.ToShortString(), mesh.Underlay.Address);
         plugin.Tell(new MeshEntered(mesh.Parts.Actors));
+        return true;
     }
 
-    /// <summary>Stops the actors and erases all state after a leave. Crash-safe: the next start finishes the job.</summary>
-    public async Task ForgetAsync()
-    {
-        if (context.Settings.Bootstrap is not null)
-        {
-            new BootstrapRows(context.Store).MarkLeft();
-        }
-
-        Rows.MarkErasable();
-        await StopAsync().ConfigureAwait(false);
-        Erase();
-        _log.Info("this host has left its mesh");
-    }
-
-    /// <summary>Rolls back a failed init or join.</summary>
-    public async Task UndoAsync()
-    {
-        await StopAsync().ConfigureAwait(false);
-        try
-        {
-            Erase();
-        }
-        catch (StoreException refused)
-        {
-            // The state is still marked erasable, so the next attempt or start erases it.
-            _log.Warning("the unfinished join cannot be erased now: {0}", refused.Message);
-        }
-    }
-
-    public void Erase() => StateEraser.Erase(context.Store, context.Settings.StateDirectory);
-
-    public async Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation)
-    {
-        try
-        {
-            return await Mesh().Parts.Mesh.AskAsync<T>("the mesh state", request, Times.Answer, cancellation)
-                .ConfigureAwait(false);
-        }
-        catch (ControlException late) when (late.InnerException is AskTimeoutException && request is LeaveMesh)
-        {
-            throw ControlException.Late(
-                $"this host is leaving, but no other host confirmed within {Times.Answer.TotalSeconds:0} s that it has everything: let the daemon run, check in "
-                + "'meshnet status' which hosts are unreachable, and run 'meshnet leave' again",
-                late.InnerException);
-        }
-    }
+    public async Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation) => await Mesh().Parts.Mesh
+        .AskAsync<T>("the mesh state", request, Times.Answer, cancellation).ConfigureAwait(false);
 
     public Task<T> AskAsync<TActor, T>(string whom, object question, CancellationToken cancellation)
         where TActor : ActorBase => Mesh().Parts.Of<TActor>().AskAsync<T>(whom, question, Times.Answer, cancellation);
-
-    public Task<MembershipEvent> AskMembershipAsync(object request, CancellationToken cancellation) =>
-        Mesh().Parts.Membership.AskAsync<MembershipEvent>("the membership actor", request, Times.Answer, cancellation);
 
     public Task<MembershipView> MembersAsync(CancellationToken cancellation) =>
         Mesh().Parts.Membership.AskAsync<MembershipView>("the membership actor", new GetMembershipView(), Times.Answer, cancellation);
@@ -149,8 +91,12 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
         return new Watched(context.System.ActorOf(PropsFactory.Create(() => new ViewWatch(mesh, changed))));
     }
 
-    public Task<GossipStatus> GossipAsync(CancellationToken cancellation) =>
-        Mesh().Parts.Mesh.AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
+    public async Task<HostStanding> StandingAsync(CancellationToken cancellation)
+    {
+        Task<GossipStatus> asked = Mesh().Parts.Mesh
+            .AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
+        return (await asked.ConfigureAwait(false)).Standing;
+    }
 
     /// <summary>Stops the actors. Containers are unaffected, and a restart resumes.</summary>
     public async ValueTask DisposeAsync()
@@ -162,7 +108,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
         }
     }
 
-    private async ValueTask StopAsync()
+    public async ValueTask StopAsync()
     {
         plugin.Tell(MeshAbsent.Instance);
         await DisposeAsync().ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Text;
 using MeshNet.Actors.Gossip;
 using MeshNet.Hosting.Addresses;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Lifecycle.Procedures;
 
 namespace MeshNet.Daemon.Mesh;
 
@@ -11,7 +12,7 @@ public sealed class NodeRows(IDurableStore store)
     /// <limit of="Hosts" beyond="the oldest are forgotten">Names and addresses given to <c>join</c> that a host remembers</limit>
     private const int ContactsMax = 16;
 
-    private const string Bucket = "node";
+    private const string Bucket = LifeRows.Bucket;
 
     private static readonly byte[] AdvertiseKey = "advertise"u8.ToArray();
     private static readonly byte[] UnderlayKey = "underlay"u8.ToArray();
@@ -22,8 +23,6 @@ public sealed class NodeRows(IDurableStore store)
     private static readonly byte[] ExternalFlagKey = "external"u8.ToArray();
     private static readonly byte[] ExternalKey = "external-resolved"u8.ToArray();
     private static readonly byte[] ContactsKey = "contacts"u8.ToArray();
-    private static readonly byte[] FoundsKey = "founds"u8.ToArray();
-    private static readonly byte[] ErasableKey = "erasable"u8.ToArray();
 
     /// <summary>The address given to <c>--advertise</c>, or empty.</summary>
     public string Advertise => Read(AdvertiseKey) ?? "";
@@ -48,20 +47,15 @@ public sealed class NodeRows(IDurableStore store)
     /// <summary>The hosts given to <c>join</c>, newest first.</summary>
     public ImmutableArray<SeedName> Contacts => [.. (Read(ContactsKey) ?? "").Split(' ').Select(SeedName.Parse).OfType<SeedName>()];
 
-    /// <summary>This host created its mesh.</summary>
-    public bool Founds => Read(FoundsKey) is not null;
-
-    /// <summary>An init or join is unfinished, or a leave has finished: the stored state is void, unless other hosts have accepted the join.</summary>
-    public bool IsErasable => Read(ErasableKey) is not null;
-
     /// <summary>Records an init or join before its identity is created.</summary>
-    public void Begin(string advertise, bool founds, LastUnderlay underlay, ExternalAddress? flag = null) => store.Commit(
+    public void Begin(
+        ImmutableArray<StoreWrite> life, string advertise, LastUnderlay underlay, ExternalAddress? flag) =>
+        store.Commit(
     [
         .. flag is null ? [] : (StoreWrite[])[new(Bucket, ExternalFlagKey, Encoding.UTF8.GetBytes(flag.Given)), Row(flag)],
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
         new StoreWrite(Bucket, AdvertiseKey, Encoding.UTF8.GetBytes(advertise)),
-        new StoreWrite(Bucket, FoundsKey, founds ? [1] : null),
-        new StoreWrite(Bucket, ErasableKey, [1]),
+        .. life,
     ]);
 
     /// <summary>Stores the current underlay address.</summary>
@@ -88,12 +82,6 @@ public sealed class NodeRows(IDurableStore store)
         store.Commit([new StoreWrite(Bucket, ContactsKey, Encoding.UTF8.GetBytes(string.Join(' ', contacts.Union(known).Take(ContactsMax).Select(name => name.Text))))]);
         return true;
     }
-
-    /// <summary>Commits the init or join, so that it survives a restart.</summary>
-    public void Settle() => store.Commit([new StoreWrite(Bucket, ErasableKey, null)]);
-
-    /// <summary>Commits a leave by marking the state erasable.</summary>
-    public void MarkErasable() => store.Commit([new StoreWrite(Bucket, ErasableKey, [1])]);
 
     private static StoreWrite Row(ExternalAddress external) => new(Bucket, ExternalKey, Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
 

@@ -19,6 +19,7 @@ using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Transport;
 using MeshNet.Hosting.Underlay;
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Ownership;
 
@@ -66,19 +67,10 @@ public sealed record DaemonContext(
 }
 
 /// <summary>The daemon's timeouts.</summary>
-public sealed record DaemonTimes
+public sealed record DaemonTimes : ProcedureTimes
 {
     /// <summary>For the actors to start, and to stop.</summary>
     public TimeSpan Start { get; init; } = TimeSpan.FromSeconds(10);
-
-    /// <summary>For one answer of an actor, which may have to ask other hosts.</summary>
-    public TimeSpan Answer { get; init; } = TimeSpan.FromSeconds(20);
-
-    /// <summary>For the mesh's state to arrive after a join.</summary>
-    public TimeSpan Sync { get; init; } = TimeSpan.FromSeconds(30);
-
-    /// <summary>For each step of rolling back a failed join.</summary>
-    public TimeSpan TakeBack { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>For one actor's status: well below the timeout of the client that requests it.</summary>
     public TimeSpan Status { get; init; } = TimeSpan.FromSeconds(2);
@@ -173,8 +165,9 @@ public sealed class RunningMesh : IAsyncDisposable
         StartedIdentity identity = context.Identities.Start(
             context.Machine, 1 + (uint)RandomNumberGenerator.GetInt32(NodeIdentityStore.StepMax));
         Keyring keys = Keyring.Load(context.Store.Read, identity.Node.Secret);
+        identity = identity with { Node = identity.Node with { Name = context.Settings.Name ?? identity.Node.Name } };
         context.Identities.Renew(identity.Node, keys.Newest.Secret);
-        MeshNodeSetup setup = Setup(context.Settings, identity, keys, rows, underlay, adapters);
+        MeshNodeSetup setup = Setup(context.Settings, identity, keys, new(context.Store.Read), underlay, adapters);
         opened.Add(setup.Transport);
         // Use a unique name per start: Akka frees an actor's name only shortly after reporting its termination.
         long life = Interlocked.Increment(ref s_lives);
@@ -222,12 +215,12 @@ public sealed class RunningMesh : IAsyncDisposable
     }
 
     private static MeshNodeSetup Setup(
-        MeshNetSettings settings, StartedIdentity identity, Keyring keys, NodeRows rows, UnderlayLink underlay, MeshNodeAdapters adapters)
+        MeshNetSettings settings, StartedIdentity identity, Keyring keys, LifeRows rows, UnderlayLink underlay, MeshNodeAdapters adapters)
     {
         ulong startNonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         NodeIdentity node = identity.Node;
         return new MeshNodeSetup(
-            new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsErasable && !rows.Founds },
+            new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsJoining },
             rows.Founds,
             new NodeRecord(node.Name, underlay.Address.Address, underlay.Paths.Smallest, ProductVersion.Text) { Mac = underlay.Mac, PathMtus = underlay.Paths },
             node.Secret,

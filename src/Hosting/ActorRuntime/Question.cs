@@ -24,8 +24,8 @@ public static class Question
 
         return answer switch
         {
-            T expected => expected,
             Refused refused => throw ControlException.Of(refused),
+            T expected => expected,
             _ => throw new InvalidOperationException($"{whom} answered {question.GetType().Name} with {answer.GetType().Name}"),
         };
     }

@@ -22,6 +22,9 @@ public sealed record MeshNetSettings
     /// <summary>Null if this host does not look for its mesh by itself.</summary>
     public BootstrapSettings? Bootstrap { get; init; }
 
+    /// <summary>This host's name in the mesh; null for the one that it has, or else its hostname.</summary>
+    public string? Name { get; init; }
+
     /// <summary>The public address of a host behind 1:1 NAT; else null.</summary>
     public required string? AdvertiseExternal { get; init; }
 

@@ -83,6 +83,7 @@ public static class SettingsLoader
             Advertise = advertise,
             AdvertisePattern = pattern,
             Bootstrap = BootstrapSection.Read(root.Section("bootstrap")),
+            Name = ReadName(root),
             AdvertiseExternal = ReadExternal(root),
             GossipPort = gossipPort,
             VxlanPort = vxlanPort,
@@ -120,6 +121,13 @@ public static class SettingsLoader
         string text when AddressText.Address(text) is { } address => (address, null),
         string text when AddressPattern.Parse(text) is { } pattern => (null, pattern with { Origin = root.OriginOf("advertise").ToString() }),
         string text => throw root.Refuse("advertise", $"an IPv4 or IPv6 address, an interface, a subnet in CIDR notation, or nothing{AddressText.Hint(text)}"),
+    };
+
+    private static string? ReadName(SettingsReader root) => root.Text("host-name") switch
+    {
+        "" => null,
+        string name when HostNames.IsValid(name) => name,
+        _ => throw root.Refuse("host-name", HostNames.Allowed),
     };
 
     private static string? ReadExternal(SettingsReader root) => root.Text("advertise-external").Trim() switch

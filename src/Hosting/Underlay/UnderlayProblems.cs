@@ -5,8 +5,9 @@ public static class UnderlayProblems
     public static readonly ProblemType<(string address, string @interface)> AddressLost = new(
         "underlay-address-lost",
         Severity.Critical,
-        "this host no longer has the address {address} that the others reach it at, and no new one has replaced it on {interface}. It resumes when the address is "
-        + "back; to move to another, set meshnet.advertise and reload the daemon",
+        "this host no longer has the address {address} that it advertises, and no new one has replaced it on "
+        + "{interface}. Only hosts with a path to another of its addresses still reach it, as 'meshnet node ls' shows. "
+        + "Bring the address back, or set meshnet.advertise to another and reload the daemon",
         Remedy.Inspect("ip address"))
     {
         Help = "The interface is down or has lost its DHCP lease. A host behind NAT moves to another interface by itself, but other hosts do not, and no host moves to a "
@@ -57,6 +58,6 @@ public static class UnderlayProblems
     public static readonly ProblemType<(string count, string host, string hosts)> SameHostName = new(
         "same-host-name", Severity.Notice, "{count} hosts are named {host} ({hosts}), so commands need their ids to tell them apart", Remedy.Inspect("meshnet node ls"))
     {
-        Help = "The hosts were probably made from one image. A host keeps the name that it joined with, so change the hostname of one, and then let it leave and join again.",
+        Help = "The hosts were probably made from one image. Set `host-name` on one of them, and restart its daemon.",
     };
 }

@@ -68,10 +68,10 @@ public static class ProblemRegistry
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
         // Their remedy is to restart a container, which then gets no address and stays down.
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
-        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut]),
+        new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut, KeyProblems.HostLockedOut]),
         new(MeshProblems.LeaveUnfinished, RefusedByMesh),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),
-        new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost]),
+        new(KeyProblems.LeftOut, [MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.HostLockedOut]),
         // Its remedy, init, would found the second mesh that the bootstrap waits to avoid.
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.

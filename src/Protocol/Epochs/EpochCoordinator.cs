@@ -194,7 +194,7 @@ public sealed class EpochCoordinator
     {
         ImmutableSortedSet<NodeId> targets = [.. _wanted.SelectMany(wanted => wanted.Targets).Select(other => other.Node)];
         NodeId successor = Voters.Intersect(Reachable).Except(targets).Where(voter => !_context.Replicas.IsLeaving(voter)).Append(_context.Self).First();
-        return new Removal(target.Node, target.Name, successor, History.Number + 1, _context.Table.NameOf(_context.Self));
+        return new Removal(target.Node, target.Name, successor, History.Number + 1, target.By ?? _context.Table.NameOf(_context.Self));
     }
 
     /// <summary>A majority of all voters if one is reachable; <c>--assert-off</c> shrinks the quorum only otherwise.</summary>

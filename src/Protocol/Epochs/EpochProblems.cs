@@ -42,6 +42,37 @@ public static class EpochProblems
         Remedy.Inspect("meshnet node ls --all"))
     {
         Help = "`meshnet node rm --force` cuts a host and its containers off at once. Its addresses stay reserved "
-            + "until the removal is decided, so bring the other hosts back.",
+            + "until the removal is decided, so bring the other hosts back. If half of the voters are locked out, "
+            + "the message gives a command instead.",
     };
+
+    private static readonly ProblemType<(string host, string deadlock)> s_deadlocked =
+        new(RemovalUndecided, "{host} is locked out, and {deadlock}", RemovalUndecided.Remedy)
+        {
+            MessageHasAdvice = true,
+        };
+
+    public static IEnumerable<Problem> OfUndecided(EpochReport epoch, MembershipView members)
+    {
+        string? deadlock = Deadlock(epoch.Voters, epoch.Undecided);
+        return from member in members.Members.Values
+               where member.Status != MemberStatus.Left && epoch.Undecided.Contains(member.Id)
+               select deadlock is null
+                   ? RemovalUndecided.Raise(member.Name, member.Name)
+                   : s_deadlocked.Raise(member.Name, (host: member.Name, deadlock));
+    }
+
+    /// <summary>A locked-out host cannot vote. The advice has ids, because a host may rejoin under its name.</summary>
+    /// <returns>Null if a majority can still return.</returns>
+    internal static string? Deadlock(IReadOnlyCollection<NodeId> voters, IReadOnlyCollection<NodeId> lockedOut)
+    {
+        if (lockedOut.Count == 0 || new EpochQuorum([.. voters]).IsReached(voters.Except(lockedOut)))
+        {
+            return null;
+        }
+
+        string ids = string.Join(' ', lockedOut.Order().Select(host => host.ToShortString()));
+        return "too few voters remain for a majority: switch every locked-out host off or reset it, "
+            + $"then run 'meshnet node rm {ids} --assert-off'";
+    }
 }

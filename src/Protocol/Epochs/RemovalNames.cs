@@ -3,22 +3,17 @@ namespace MeshNet.Protocol.Epochs;
 /// <summary>Resolves an operator's name or id to a node. A removed host that rejoined has the same name, and needs the id.</summary>
 public sealed class RemovalNames(MeshContext context, SealedLogs logs)
 {
-    private const int DigitsMin = 4;
-
     /// <summary>The one node meant, or a sentence that says why there is none.</summary>
-    public (RemovalTarget? Target, string Reason) Find(string text)
+    /// <param name="isReplacement">The text names a former identity of this host, and so never this one.</param>
+    public (RemovalTarget? Target, string Reason) Find(string text, bool isReplacement = false)
     {
-        RemovalTarget[] named = [.. Named().Where(node => node.Name == text)];
-        if (named.Length > 1)
+        IEnumerable<RemovalTarget> known = All().Where(node => !isReplacement || node.Node != context.Self);
+        RemovalTarget[] found = HostNames.Find(known, text, node => (node.Node, node.Name));
+        if (found.Length > 1 && found.All(node => HostNames.Matches(node.Name, text)))
         {
-            // A reinstalled machine has the same name as before.
-            named = [.. named.Where(node => node.Node != context.Self)];
+            found = Narrow(found);
         }
 
-        RemovalTarget[] found = named.Length > 0 ? named
-            : Former(text) is { } former ? [former]
-            : text.Length >= DigitsMin ? [.. All().Where(node => node.Node.ToString().StartsWith(text, StringComparison.OrdinalIgnoreCase))]
-            : [];
         return found switch
         {
             [var one] when one.Node == context.Self => (null, $"{text} is this host: take it out with 'meshnet leave'"),
@@ -27,6 +22,17 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
             _ => (null, $"{text} matches {string.Join(", ", found.Select(Describe))}: run 'meshnet node rm' with one of these ids"),
         };
     }
+
+    /// <summary>The node's name for a command, or its id if the name would mean another.</summary>
+    public string ArgumentFor(NodeId node)
+    {
+        string name = context.Table.NameOf(node);
+        return Find(name).Target?.Node == node ? ShellCommand.Word(name) : node.ToShortString();
+    }
+
+    /// <summary>Whether this host is the only one that the mesh has ever known by this name.</summary>
+    public bool IsOnlySelf(string text) =>
+        All().Where(node => HostNames.Matches(node.Name, text)).Select(node => node.Node).SequenceEqual([context.Self]);
 
     /// <summary>The node left by itself and nothing waits for it. If its leave went unconfirmed, it told its operator to remove it.</summary>
     public bool HasLeft(RemovalTarget target) =>
@@ -43,16 +49,22 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
             .Concat(logs.Unsettled.Select(removal => new RemovalTarget(removal.Node, removal.Name)))
             .Concat(context.Admissions.AwaitingRemoval.Select(node => new RemovalTarget(node, context.Table.NameOf(node))));
 
-    /// <summary>The last host of this name that was removed, so that a command can be repeated, or that left.</summary>
-    private RemovalTarget? Former(string name)
+    /// <summary>
+    /// Of several with one name, the present ones; else the last that was removed or left, so that a command can be
+    /// repeated. A reinstalled machine has the same name as before, so this host counts only if it is alone.
+    /// </summary>
+    private RemovalTarget[] Narrow(RemovalTarget[] namesakes)
     {
-        IEnumerable<NodeId> removed = context.Epochs.Removals.Values.Where(removal => removal.Name == name)
-            .OrderByDescending(removal => removal.Epoch).Take(1).Select(removal => removal.Node);
-        IEnumerable<NodeId> departed = context.Admissions.Records.Where(host => host.Value.FormerName == name)
-            .Select(host => host.Key);
-        return removed.Concat(departed).Select(host => new RemovalTarget(host, name))
-            .MaxBy(target => context.Admissions.Of(target.Node)?.Rank ?? 0);
+        RemovalTarget[] present = [.. namesakes.IntersectBy(Named().Select(node => node.Node), node => node.Node)];
+        return present.Length switch
+        {
+            0 => [namesakes.MaxBy(node => (context.Admissions.Of(node.Node)?.Rank, EpochOfRemoval(node)))!],
+            1 => present,
+            _ => [.. present.Where(node => node.Node != context.Self)],
+        };
     }
+
+    private ulong? EpochOfRemoval(RemovalTarget node) => context.Epochs.Removals.GetValueOrDefault(node.Node)?.Epoch;
 
     /// <summary>Including nodes known only by their id, because they vote, have left, or something was granted to them.</summary>
     private SortedDictionary<NodeId, RemovalTarget>.ValueCollection All()
@@ -85,4 +97,8 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
 }
 
 /// <summary>A resolved node, with its display name.</summary>
-public sealed record RemovalTarget(NodeId Node, string Name);
+public sealed record RemovalTarget(NodeId Node, string Name)
+{
+    /// <summary>The name of the host on which the command ran; null for this one.</summary>
+    public string? By { get; init; }
+}

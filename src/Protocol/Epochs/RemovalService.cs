@@ -5,6 +5,12 @@ namespace MeshNet.Protocol.Epochs;
 /// <summary>Handles <c>meshnet node rm</c>: reports what the removal still waits for, or which voters are missing.</summary>
 public sealed class RemovalService(MeshContext context, EpochCoordinator coordinator, SealedLogs logs, OrphanService orphans)
 {
+    /// <summary>The hosts that an operator locked out on this host, since every host repeats a lock-out.</summary>
+    private const string ForcedAttribute = "forced-removals";
+
+    /// <summary>Keeps the attribute short. The notices of further removals name no host.</summary>
+    private const int ForcedMax = 16;
+
     /// <summary>How long the reply waits for reachable members to acknowledge, so that it lists only what is really missing.</summary>
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
@@ -15,10 +21,17 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     internal void Request(long request, RemoveNodes asked, TokenService tokens)
     {
-        List<RemovalTarget> targets = [];
-        foreach (string text in asked.Nodes)
+        string[] named = [.. asked.Nodes.Where(text => !asked.IsReplacement || !_names.IsOnlySelf(text))];
+        if (named.Length == 0)
         {
-            (RemovalTarget? target, string reason) = _names.Find(text);
+            context.Outbox.Reply(request, new NodesRemoved("no former identity of this host is known here"));
+            return;
+        }
+
+        List<RemovalTarget> targets = [];
+        foreach (string text in named)
+        {
+            (RemovalTarget? target, string reason) = _names.Find(text, asked.IsReplacement);
             if (target is null)
             {
                 context.Outbox.Refuse(request, reason, RefusalCode.BadArgument);
@@ -28,6 +41,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             targets.Add(target);
         }
 
+        targets = [.. targets.Distinct()];
         if (LockOutDeparted(targets, tokens) is { } refused)
         {
             context.Outbox.Reply(request, refused);
@@ -158,14 +172,22 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         bool canLockOut = admissions.IsOn && context.Epochs.Current is not null && context.Journal.Value(RecordKey.Node) is not null;
         if (!canLockOut || !wanted.Force)
         {
-            string advice = canLockOut ? ". To lock a host out at once, repeat this command with --force" : "";
+            string advice = canLockOut
+                ? ". To lock a host out at once, repeat this command with --force, which cannot be undone"
+                : "";
             context.Outbox.Refuse(wanted.Request, prefix + NoMajority(wanted) + advice, code);
             return;
         }
 
         admissions.Put(admissions.Own with { LockedOut = [.. UndecidedLockouts().Union(wanted.Targets.Select(target => target.Node))] });
+        IEnumerable<NodeId> forced = UndecidedLockouts().Where(host => HasForced(context.Self, host))
+            .Union(wanted.Targets.Select(target => target.Node));
+        context.Describe(ForcedAttribute, string.Join(' ', forced.Take(ForcedMax).Select(id => id.ToShortString())));
+        string needed = $"{coordinator.NeededVoters} of the {coordinator.VoterCount}";
+        string completion = EpochProblems.Deadlock(context.Epochs.Current!.Voters, [.. UndecidedLockouts()])
+            ?? $"the removal is completed when {needed} voters can be reached";
         IEnumerable<string> sentences = wanted.Targets.Select(target => $"{target.Name} is locked out")
-            .Append($"the removal is completed when {coordinator.NeededVoters} of the {coordinator.VoterCount} voters can be reached")
+            .Append(completion)
             .Concat(wanted.Targets.SelectMany(Admitted))
             .Concat(Unaware(wanted.Targets));
         context.Outbox.Reply(wanted.Request, new NodesRemoved(string.Join("; ", sentences)));
@@ -185,10 +207,21 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         if (_resumed is null && context.Admissions.LockedOut.Count > 0 && UndecidedLockouts().Any()
             && coordinator.CanDecide([]) && IsFirstToResume())
         {
-            ImmutableArray<RemovalTarget> targets = [.. UndecidedLockouts().Select(host => new RemovalTarget(host, context.Table.NameOf(host)))];
+            ImmutableArray<RemovalTarget> targets = [.. UndecidedLockouts().Select(Forced)];
             coordinator.Want(_resumed = new(Request: 0, targets, AssertOff: false, context.Now + context.Settings.RequestTimeout));
         }
     }
+
+    /// <summary>The author is unknown if it has left, or runs a version before 0.5.0.</summary>
+    private RemovalTarget Forced(NodeId host) => new(host, context.Table.NameOf(host))
+    {
+        By = context.Admissions.Records.Keys.Where(author => HasForced(author, host))
+            .Select(context.Table.NameOf)
+            .FirstOrDefault("an unknown host"),
+    };
+
+    private bool HasForced(NodeId author, NodeId host) => context.AttributesOf(author).Values
+        .GetValueOrDefault(ForcedAttribute, "").Split(' ').Contains(host.ToShortString());
 
     /// <summary>Every host repeats a lock-out. If all proposed its removal, each would reject the others.</summary>
     private bool IsFirstToResume() => !context.Requester.Peers
@@ -243,8 +276,15 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             return $"{names} cannot be removed: this host does not know the mesh's voters yet; try again when 'meshnet status' shows other hosts";
         }
 
+        NodeId[] lockedOut = [.. UndecidedLockouts()];
+        bool assertsAll = wanted.AssertOff && !lockedOut.Except(wanted.Targets.Select(target => target.Node)).Any();
+        if (!assertsAll && EpochProblems.Deadlock(context.Epochs.Current.Voters, lockedOut) is { } deadlock)
+        {
+            return $"{names} cannot be removed yet, because {deadlock}";
+        }
+
         string missing = string.Join(", ", coordinator.MissingVoters.Select(context.Table.NameOf));
-        string all = string.Join(' ', coordinator.MissingVoters.Union(wanted.Targets.Select(target => target.Node)).Select(context.Table.NameOf).Select(ShellCommand.Word));
+        string all = string.Join(' ', coordinator.MissingVoters.Union(wanted.Targets.Select(target => target.Node)).Select(_names.ArgumentFor));
         return $"removing {names} needs {coordinator.NeededVoters} of the {coordinator.VoterCount} voters, and too few can be reached"
             + (missing.Length > 0 ? $" (no answer from {missing})" : "")
             + $": try again when they are back or, if they are off for good, name them all: 'meshnet node rm {all} --assert-off'";

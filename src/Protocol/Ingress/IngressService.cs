@@ -19,8 +19,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     public IEnumerable<string>? Hosts => Members.Any(member => member.Port.Hosts is null) ? null : Members.SelectMany(member => member.Port.Hosts!.Split('+')).Distinct();
 
     /// <summary>A label may leave out a host's domain.</summary>
-    public static bool IsNamed(NodeRecord host, string name) =>
-        host.Name.Equals(name, StringComparison.OrdinalIgnoreCase) || host.Name.StartsWith(name + ".", StringComparison.OrdinalIgnoreCase);
+    public static bool IsNamed(NodeRecord host, string name) => HostNames.Matches(host.Name, name);
 
     /// <summary>
     /// All ingress services of the mesh: a pure function of the replica (R10). Containers that share a name on a network are one service, and the first to claim a

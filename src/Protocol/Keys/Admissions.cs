@@ -24,6 +24,8 @@ internal sealed class Admissions(MeshContext context)
     /// <summary>The hosts that are locked out, and whose removal has found no majority yet.</summary>
     public IEnumerable<NodeId> AwaitingRemoval => LockedOut.Where(host => !context.Epochs.IsRemoved(host));
 
+    public ImmutableSortedSet<NodeId> Out => [.. context.Epochs.Removals.Keys, .. LockedOut];
+
     public AdmissionRecord? Of(NodeId node) => _records.GetValueOrDefault(node);
 
     /// <summary>An epoch has removed it, or an operator has locked it out ahead of that epoch.</summary>

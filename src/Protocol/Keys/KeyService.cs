@@ -51,6 +51,14 @@ public sealed class KeyService
     /// <summary>The key was rotated without this host, so no peer accepts its messages.</summary>
     public bool IsLeftOut => _acceptance.Error.IsLeftOut;
 
+    /// <summary>Why the other hosts' key keeps this host out; null if it does not.</summary>
+    public Problem? ShutOut => _acceptance.Error.Current switch
+    {
+        { } missed when IsLeftOut => missed,
+        { Type.Severity: Severity.Critical } refused when IsMember && !_members.IsConnected => refused,
+        _ => null,
+    };
+
     /// <inheritdoc cref="KeyState.Secret"/>
     public ClusterSecret Secret => _keys.Secret;
 
@@ -212,9 +220,10 @@ public sealed class KeyService
             Publish();
         }
 
-        if (_context.Admissions.IsOn && _removals != _context.Epochs.Removals.Count)
+        int removals = _context.Epochs.Removals.Count + _context.Admissions.LockedOut.Count;
+        if (_context.Admissions.IsOn && _removals != removals)
         {
-            _removals = _context.Epochs.Removals.Count;
+            _removals = removals;
             Invalidate();
             _keys.TellTransport();
         }

@@ -99,7 +99,7 @@ internal sealed class KeyState
 
     public void TellTransport() => _context.Outbox.Effects.Add(new Effect.UseKeys(Ring, News)
     {
-        LockedOut = _context.Admissions.IsOn ? [.. _context.Epochs.Removals.Keys] : [],
+        LockedOut = _context.Admissions.IsOn ? _context.Admissions.Out : [],
     });
 
     private KeyPair MakePair()

@@ -59,6 +59,14 @@ public sealed class MeshContext
     public bool IsAlive(SpaceId space) =>
         space == SpaceId.AutomaticPool || space == SpaceId.Vni || Table.Network(space.Network) is not null;
 
+    /// <summary>Sets one of this host's attributes; an empty value deletes it.</summary>
+    public void Describe(string name, string value) =>
+        Journal.Put(RecordKey.Attributes, AttributesOf(Self).With(name, value).Encode());
+
+    public AttributesRecord AttributesOf(NodeId host) => Replicas.Log(host)?.Value(RecordKey.Attributes) is { } stored
+        ? AttributesRecord.Decode(stored)
+        : AttributesRecord.None;
+
     /// <summary>The next Lamport stamp: above all that any log has shown.</summary>
     public ulong NextLamport()
     {

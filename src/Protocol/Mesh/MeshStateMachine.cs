@@ -2,6 +2,7 @@ using MeshNet.Protocol.Clients;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;
 using MeshNet.Protocol.Replication;
@@ -36,6 +37,7 @@ public sealed class MeshStateMachine
     private readonly ChangeFollower _follower;
     private readonly PendingJoin _join;
     private readonly ReturningHosts _returning;
+    private readonly HostLife _life = new();
     private readonly TimeSpan _startedAt;
     private readonly int _removalsAtStart;
     private ImmutableSortedSet<NodeId> _dead = [];
@@ -77,7 +79,7 @@ public sealed class MeshStateMachine
         MeshServices services = new(_context, epoch, rows.Read, secret);
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
         _views = new ViewBuilder(_context, services.Networks, _keys, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), HasLockout);
-        _requests = new RequestRouter(_context, services, _echo, _views, () => IsAwaitingEcho);
+        _requests = new RequestRouter(_context, services, () => Standing, _views, () => IsAwaitingEcho);
         _clients = services.Clients;
         _virtualIps = services.VirtualIps;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
@@ -102,14 +104,17 @@ public sealed class MeshStateMachine
     /// <summary>Why this node no longer allocates or donates, if so (R9).</summary>
     public string? Quarantine => _echo.Quarantine;
 
-    /// <summary>This node has not synced yet, and peers do not depend on it.</summary>
-    public bool IsJoining => _join.IsPending;
-
-    /// <summary>This node has begun to leave, or has left.</summary>
-    public bool IsLeaving => _leaving.IsLeaving;
-
-    /// <inheritdoc cref="KeyService.IsLeftOut"/>
-    public bool IsLeftOut => _keys.IsLeftOut;
+    /// <summary>This node's phase, as its records and keys have it.</summary>
+    public HostStanding Standing => Quarantine switch
+    {
+        { } reason when IsRemoved => new(HostPhase.Removed, MeshProblems.Removed.Raise("", reason)),
+        { } reason => new(HostPhase.Quarantined, MeshProblems.Quarantined.Raise("", reason)),
+        _ when Replicas.HasLeft(Self) => new(HostPhase.Left, MeshProblems.LeaveUnfinished.Raise("")),
+        _ when _leaving.IsLeaving => new(HostPhase.Leaving, MeshProblems.LeaveUnfinished.Raise("")),
+        _ when _keys.ShutOut is { } problem => new(HostPhase.ShutOut, problem),
+        _ when Replicas.Own.Entry(RecordKey.Node) is null => HostStanding.Joining,
+        _ => HostStanding.Member,
+    };
 
     /// <inheritdoc cref="Lag"/>
     public TimeSpan Behind => _context.Lag.Value;
@@ -327,13 +332,17 @@ public sealed class MeshStateMachine
         {
             _shares.Postpone(_replicator.Peers.Count);
         }
-        else if (Quarantine is null && !_leaving.IsLeaving && !IsJoining && !_context.Lag.IsBehind)
+        else if (MayAllocate && !_context.Lag.IsBehind)
         {
             _shares.Tick(IsSynced);
         }
 
         Finish();
     }
+
+    private bool IsJoining => _join.IsPending;
+
+    private bool MayAllocate => Quarantine is null && !_leaving.IsLeaving && !IsJoining;
 
     private bool IsAwaitingEcho => _echo.IsAwaitingEcho(IsSynced);
 
@@ -406,6 +415,8 @@ public sealed class MeshStateMachine
             _replicator.PushOwn(delta);
             _follower.Follow();
         }
+
+        _life.MoveTo(Standing.Phase);
     }
 
     private void Advance()
@@ -426,7 +437,7 @@ public sealed class MeshStateMachine
             _leaving.Advance();
         }
 
-        _virtualIps.Advance(Quarantine is null && !_leaving.IsLeaving && !IsJoining && !IsAwaitingEcho);
+        _virtualIps.Advance(MayAllocate && !IsAwaitingEcho);
         _context.Acknowledgements.Advance(_context.Now);
     }
 

@@ -1,7 +1,11 @@
+using MeshNet.Protocol.Lifecycle;
+
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>Routes each request to its service, deferring it until its preconditions hold.</summary>
-internal sealed class RequestRouter(MeshContext context, MeshServices services, EchoGuard echo, ViewBuilder views, Func<bool> isAwaitingEcho)
+internal sealed class RequestRouter(
+    MeshContext context, MeshServices services, Func<HostStanding> standing, ViewBuilder views,
+    Func<bool> isAwaitingEcho)
 {
     /// <summary>Bounds the wait for tunnel records: an earlier version never publishes one.</summary>
     private static readonly TimeSpan EncryptionTimeout = TimeSpan.FromSeconds(2);
@@ -14,23 +18,14 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     public void Take(long request, IMeshRequest asked)
     {
         bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret;
-        if (echo.Quarantine is { } reason && !isQuestion)
-        {
-            context.Outbox.Refuse(request, reason, RefusalCode.Quarantined);
-        }
-        else if (context.Replicas.HasLeft(context.Self) && asked is UnbindNetwork)
+        if (asked is UnbindNetwork && standing().Phase == HostPhase.Left)
         {
             // The networks end with the mesh's last host, and their removal from its Docker is no fault.
             context.Outbox.Reply(request, Acknowledged.Instance);
         }
-        else if (context.Replicas.HasLeft(context.Self) && !isQuestion && asked is not LeaveMesh)
+        else if (!isQuestion && standing().RefusalOf(asked) is { } refusal)
         {
-            context.Outbox.Refuse(request, "this host has left the mesh: to come back, run 'meshnet join'", RefusalCode.NotInMesh);
-        }
-        else if (services.Leaving.IsLeaving
-            && asked is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or AddClient or RotateKey or UpgradeTokens)
-        {
-            context.Outbox.Refuse(request, "this host is leaving the mesh: use another host", RefusalCode.NotInMesh);
+            context.Outbox.Reply(request, refusal);
         }
         else if (services.Join.IsPending && asked is LeaveMesh)
         {
@@ -63,10 +58,10 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
     {
         foreach ((long Request, IMeshRequest Asked, TimeSpan Deadline) waiting in _deferred.ToArray())
         {
-            if (echo.Quarantine is { } reason)
+            if (standing().RefusalOf(waiting.Asked) is { } refusal)
             {
                 _deferred.Remove(waiting);
-                context.Outbox.Refuse(waiting.Request, reason, RefusalCode.Quarantined);
+                context.Outbox.Reply(waiting.Request, refusal);
             }
             else if (Redefinition(waiting.Asked) is { } conflict)
             {
@@ -192,10 +187,8 @@ internal sealed class RequestRouter(MeshContext context, MeshServices services, 
 
     private void Publish(long request, DescribeAttribute attribute)
     {
-        AttributesRecord own = context.Journal.Value(RecordKey.Attributes) is { } stored
-            ? AttributesRecord.Decode(stored)
-            : AttributesRecord.None;
-        Publish(request, RecordKey.Attributes, own.With(attribute.Name, attribute.Value).Encode());
+        context.Describe(attribute.Name, attribute.Value);
+        context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
     private void Report(long request, ReportNetworkUses report)

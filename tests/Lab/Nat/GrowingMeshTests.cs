@@ -160,6 +160,37 @@ public sealed class GrowingMeshTests
             Shell(host, $"nft 'add table inet test; add chain inet test {hook} {{ type filter hook {hook} priority 0; }}; add rule inet test {hook} {rule}'");
     }
 
+    [LongFact]
+    public async Task A_mesh_that_is_created_under_a_full_tunnel_can_be_joined_from_the_lan()
+    {
+        await using NatLab nat = await Blank(2);
+        _ = (await nat.Lab.Script("neighbour", ["1", "start", "vpn"])).Output;
+
+        string line = (await nat[1].MeshNet("init")).Output;
+
+        Assert.EndsWith($" {nat[1].Address}", line, StringComparison.Ordinal);
+        await Shell(nat[2], line);
+    }
+
+    [LongFact]
+    public async Task A_server_that_is_renamed_opens_the_ports_of_its_new_name()
+    {
+        await using NatLab nat = new(2, "--site", "home=2");
+        await nat.Start();
+        await nat.Serve(2, "shop", "--network", NatLab.Network, "-l", "meshnet.ingress=8000:80@edge");
+
+        await nat.Run("stop", 1, LabHost.MeshNetDaemon);
+        await Shell(nat[1], "echo 'meshnet.host-name = Edge.example.org' >>/etc/meshnet/meshnet.conf");
+        await nat.Run("start", 1, LabHost.MeshNetDaemon);
+
+        await Eventually.Prints(
+            "the ingress port is open",
+            () => nat.Lab.Script("exec", ["outside", "curl", "-sS", "-m", "2", $"http://{nat[1].Address}:8000"]),
+            page => page == "shop",
+            NatLab.Timeout);
+        (await nat[2].MeshNet("node", "rm", "edge")).Complains("Edge.example.org", "is reachable");
+    }
+
     /// <summary>Follows docs/operations/replace-a-server.md.</summary>
     private static async Task ReplaceServer(int hosts, params string[] sites)
     {

@@ -94,6 +94,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("vxlan-port = 7947", 14, "vxlan-port is '7947'; it must be different from gossip-port, which is 7947")]
     [InlineData("advertise = 10.0.0.0/33", 13, "advertise is '10.0.0.0/33'; it must be an IPv4 or IPv6 address, an interface, a subnet in CIDR notation, or nothing")]
     [InlineData("advertise = 10.1", 13, "advertise is '10.1'; it must be an IPv4 or IPv6 address, an interface, a subnet in CIDR notation, or nothing")]
+    [InlineData("host-name = \"a b\"", 13, "host-name is 'a b'; it must be a name of up to 64 letters, digits, '-', '_' and '.' that begins with a letter or a digit")]
     [InlineData("advertise-external = \"::1\"", 22, "advertise-external is '::1'; it must be an IPv4 address or a DNS name, without a port: IPv6 needs no NAT")]
     [InlineData("state-dir = here", 13, "state-dir is 'here'; it must be an absolute path")]
     [InlineData("log-level = loud", 13, "log-level is 'loud'; it must be debug or info or warning or error")]

@@ -31,6 +31,7 @@ using MeshNet.Node.Tests.Storage;
 using MeshNet.Node.Wiring;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
 
@@ -285,7 +286,7 @@ internal sealed class NodeScript
                 .ToImmutableDictionary(actor => actor, actor => actor == typeof(DriverActor) ? Driver ?? self : self),
         },
         JoinCluster join => new MembershipEvent.JoinSucceeded(join.Contact, 2),
-        LeaveMesh => Acknowledged.Instance,
+        LeaveMesh or DescribeEncryption => Acknowledged.Instance,
         LeaveCluster => new MembershipEvent.LeaveAnnounced(),
         RemoveNodes remove => new NodesRemoved($"removed {string.Join(' ', remove.Nodes)}"),
         GetMembershipView => Members(),
@@ -293,7 +294,7 @@ internal sealed class NodeScript
         GetMeshView => new MeshView(1, new NodeId(1), ImmutableSortedDictionary<NodeId, NodeRecord>.Empty,
             ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty,
             [new(ConflictProblems.NetworkName, "demo", "two networks clash", "")]),
-        GetGossipStatus => new GossipStatus(true, null, false, 0, 3, 4, null),
+        GetGossipStatus => new GossipStatus(true, HostStanding.Member, 0, 3, 4, null),
         GetEpoch => new EpochReport(1, [], []),
         GetKeyReport => new KeyReport(new KeyId(0, 5), "", TimeSpan.Zero, null, []),
         GetJoinSecret => new JoinSecret(new ClusterSecret(new byte[ClusterSecret.Length])),

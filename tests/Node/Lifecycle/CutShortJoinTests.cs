@@ -1,9 +1,9 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Lifecycle;
-using MeshNet.Daemon.Mesh;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
 
@@ -24,7 +24,7 @@ public sealed class CutShortJoinTests : DaemonTest
 
         await daemon.DisposeAsync();
 
-        ControlException failure = await Fails(joining, "the join was interrupted, so it was undone; the other hosts may still list this one");
+        ControlException failure = await Fails(joining, "the join was interrupted; the other hosts may still list this one");
         Assert.Equal(503, failure.Status);
     }
 
@@ -37,8 +37,8 @@ public sealed class CutShortJoinTests : DaemonTest
         NodeDaemon killed = _world.Start();
         await killed.JoinAsync(Join, default);
         await killed.DisposeAsync();
-        NodeRows rows = new(_world.Disk);
-        rows.MarkErasable();
+        LifeRows rows = new(_world.Disk.Read);
+        _world.Disk.Commit([LifeRows.Erasable]);
         LogEntry entry = new(RecordKey.Node, new LogVersion(1, 1), new NodeRecord("self", FakeEdges.Own.Address, 1500, "0.2.0").Encode());
         _world.Disk.Commit([new StoreWrite(Buckets.Replica, [.. LogRows.OwnerKey(new NodeId(2)), .. LogRows.Key(entry.Key)], LogRows.Value(entry))]);
         if (written != "nothing")

@@ -4,6 +4,7 @@ using MeshNet.Actors.Plugin;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
+using MeshNet.Protocol.Lifecycle;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 
@@ -99,7 +100,7 @@ public sealed class MeshEntryTests : DaemonTest
         NotSynced();
         NodeDaemon daemon = _world.Start();
 
-        Assert.Equal(504, (await Fails(daemon.JoinAsync(Join, default), "did not arrive within 0 s, so the join was undone")).Status);
+        Assert.Equal(504, (await Fails(daemon.JoinAsync(Join, default), "did not arrive within 0 s, so this host is in no mesh")).Status);
 
         Assert.Contains(LeaveMesh.Instance, _world.Node.Asked);
         Assert.Contains(LeaveCluster.Instance, _world.Node.Asked);
@@ -123,7 +124,7 @@ public sealed class MeshEntryTests : DaemonTest
     public async Task A_join_that_a_new_key_leaves_out_fails_at_once_in_a_way_that_is_retried()
     {
         _world.Times = new() { TakeBack = Short };
-        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, null, false, 0, 0, 0, null) { IsJoining = true, IsLeftOut = true };
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, new(HostPhase.ShutOut), 0, 0, 0, null);
         _world.Node.Answers[typeof(LeaveCluster)] = () => null;
         NodeDaemon daemon = _world.Start();
 
@@ -233,7 +234,7 @@ public sealed class MeshEntryTests : DaemonTest
         await _world.AssertNothingIsLeftAsync(daemon);
     }
 
-    private void NotSynced() => _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, null, false, 0, 0, 0, null);
+    private void NotSynced() => _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(false, HostStanding.Joining, 0, 0, 0, null);
 
     private void FailAt(string step)
     {

@@ -1,13 +1,16 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
+using MeshNet.Protocol.Lifecycle;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 
 /// <summary>A join that a script runs on every host, any number of times.</summary>
 public sealed class RepeatedJoinTests : DaemonTest
 {
-    private static readonly GossipStatus Leaving = new(true, null, false, 0, 3, 4, null) { IsLeaving = true };
+    private static readonly GossipStatus Leaving =
+        new(true, new(HostPhase.Leaving, MeshProblems.LeaveUnfinished.Raise("")), 0, 3, 4, null);
 
     [Fact]
     public async Task A_join_to_the_mesh_that_the_host_is_in_changes_nothing()
@@ -40,7 +43,10 @@ public sealed class RepeatedJoinTests : DaemonTest
         await using NodeDaemon daemon = _world.Start();
         await daemon.JoinAsync(Join, default);
         string former = (await daemon.StatusAsync(default)).NodeId;
-        _world.Node.Answers[typeof(GetGossipStatus)] = () => Leaving with { HasLeft = true };
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => Leaving with
+        {
+            Standing = new(_world.Node.Asked.OfType<JoinCluster>().Count() == 1 ? HostPhase.Left : HostPhase.Member),
+        };
 
         Assert.StartsWith("joined", await daemon.JoinAsync(Join, default), StringComparison.Ordinal);
 

@@ -12,6 +12,7 @@ using MeshNet.Node.Tests.Daemon;
 using MeshNet.Node.Tests.Reference;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Node.Tests.Metrics;
@@ -146,7 +147,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Traffic = ImmutableSortedDictionary<WireType, Traffic>.Empty.Add(WireType.Push, new(1, 100, 2, 200)),
         };
-        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(true, null, false, 0, 3, 4, null)
+        _world.Node.Answers[typeof(GetGossipStatus)] = () => new GossipStatus(true, HostStanding.Member, 0, 3, 4, null)
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Replication;
 using MeshNet.Protocol.Tests.Mesh;
 using MeshNet.Testing;
@@ -128,7 +129,7 @@ public sealed class Keys_change
         cluster.Machine(0).Refused(cluster.Now);
         cluster.Pass(Soon);
         cluster.Machine(0).Refused(cluster.Now);
-        Assert.True(cluster.Machine(0).IsLeftOut);
+        Assert.Equal(HostPhase.ShutOut, cluster.Machine(0).Standing.Phase);
 
         cluster.SetPeers(0, 1);
         cluster.Pass(TimeSpan.FromSeconds(1));

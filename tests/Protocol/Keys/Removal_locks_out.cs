@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle;
 
 namespace MeshNet.Protocol.Tests.Keys;
 
@@ -143,13 +144,13 @@ public sealed class Removal_locks_out
         mesh.Remove(0, 2, assertOff: false);
         int[] joiners = [mesh.Join(2, token), mesh.Join(2, token)];
         RejectTwice();
-        Assert.All(joiners, joiner => Assert.False(mesh.Cluster.Machine(joiner).IsLeftOut));
+        Assert.All(joiners, joiner => Assert.Equal(HostPhase.Member, mesh.Cluster.Machine(joiner).Standing.Phase));
 
         // The removed host hears of its removal and withdraws, so reaching it no longer counts.
         mesh.Cluster.Heal();
         mesh.Cluster.CutBetween([0, 1], joiners);
         RejectTwice();
-        Assert.All(joiners, joiner => Assert.True(mesh.Cluster.Machine(joiner).IsLeftOut));
+        Assert.All(joiners, joiner => Assert.Equal(HostPhase.ShutOut, mesh.Cluster.Machine(joiner).Standing.Phase));
 
         void RejectTwice()
         {

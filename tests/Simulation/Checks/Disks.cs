@@ -37,13 +37,19 @@ internal static class Disks
         }
     }
 
+    public static bool HasNodeRecordOf(Host holder, NodeId node)
+    {
+        byte[] key = LogRows.Key(node, RecordKey.Node);
+        return holder.Disk.Rows(Buckets.Replica).Any(row => row.Key.AsSpan().SequenceEqual(key));
+    }
+
     /// <summary>It was removed and knows it: what its disk says it owns it uses no more (R20).</summary>
     public static bool IsWithdrawn(Host host) => Log(host, RecordKind.Withdrawn).Any();
 
     /// <summary>The specification of a network stands as long as a container of it runs: its VNI is nobody else's until then (R13).</summary>
     public static void CheckNetworks(World world)
     {
-        if (world.Hosts.Any(host => host.WasRolledBack || host.IsOffForGood))
+        if (world.Hosts.Any(host => host.WasRolledBack || host.IsOffForGood || host.WasReset))
         {
             return;
         }

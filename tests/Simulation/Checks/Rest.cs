@@ -19,9 +19,9 @@ internal sealed class Rest(World world)
     {
         foreach (Host host in world.Members)
         {
-            if (host.Parts is null || !host.Engine.IsUp)
+            if (!host.HasEntered || !host.Engine.IsUp)
             {
-                return $"{host.Name} is not up: {host.StartRefusal ?? "it is starting"}";
+                return $"{host.Name} is not up: {host.StartRefusal ?? "it is starting or joining"}";
             }
 
             if (host.IsLeaving)
@@ -30,12 +30,12 @@ internal sealed class Rest(World world)
             }
         }
 
-        if (world.Members.FirstOrDefault(host => Status(host).Removed) is { } removed)
+        if (world.Members.FirstOrDefault(host => Status(host).Standing.Phase == HostPhase.Removed) is { } removed)
         {
             return $"{removed.Name} was removed, and its heir has not taken over";
         }
 
-        _sound = [.. world.Members.Where(host => Status(host).Quarantine is null)];
+        _sound = [.. world.Members.Where(host => !Status(host).Standing.IsRetired)];
         return _sound.Length == 0 ? "every host is in quarantine"
             : FindDifference() is { } difference ? difference
             : _sound.Length < world.Members.Count() ? null
@@ -46,7 +46,7 @@ internal sealed class Rest(World world)
     public void TakeAwayRemoved()
     {
         Host[] up = [.. world.Members.Where(host => host.Parts is not null)];
-        Host[] removed = [.. up.Where(host => Status(host).Removed)];
+        Host[] removed = [.. up.Where(host => Status(host).Standing.Phase == HostPhase.Removed)];
         if (removed.Length == 0 || up.FirstOrDefault(host => !removed.Contains(host)) is not { } other)
         {
             return;

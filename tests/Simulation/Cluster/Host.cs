@@ -18,6 +18,7 @@ using MeshNet.Actors.Transport;
 using MeshNet.Deterministic;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
@@ -28,14 +29,12 @@ using MeshNet.Simulation.Admin;
 namespace MeshNet.Simulation.Cluster;
 
 /// <summary>One Docker host: disk, kernel and engine, which outlive the daemon, and the daemon's very own actors.</summary>
-internal sealed class Host
+internal sealed partial class Host
 {
     private readonly World _world;
     private MachineIdentity _machine;
     private readonly SandboxMemory _sandboxes = new();
-    private int _starts;
     private uint _lastEpoch;
-    private ClusterSecret? _pasted;
     private (IReadOnlyDictionary<string, KeyValuePair<byte[], byte[]>[]> Disk, uint Epoch, RecordKey[] Blocks)? _snapshot;
 
     public Host(World world, int index, SplitMix64 random, Placement? place = null)
@@ -65,9 +64,9 @@ internal sealed class Host
 
     public SplitMix64 Random { get; }
 
-    public Disk Disk { get; private set; } = new();
+    public Disk Disk { get; } = new();
 
-    public StartWitness Witness { get; private set; } = new();
+    public StartWitness Witness { get; } = new();
 
     public OverlayKernel Kernel { get; } = new();
 
@@ -109,19 +108,7 @@ internal sealed class Host
 
     public IPEndPoint Address => Network.Advertised;
 
-    public bool HasStarted => _starts > 0;
-
-    /// <summary>Through whom it joins; null for any host that is there.</summary>
-    public Host? JoinsThrough { get; set; }
-
-    /// <summary>The key that it got for a token or an invitation; null for the first member's newest key.</summary>
-    public ClusterSecret? JoinKey { get; set; }
-
-    /// <summary>Its start is made for one <c>meshnet join</c>. Otherwise it keeps its id through every failure, and tries for ever.</summary>
-    public bool IsJoining { get; set; }
-
-    /// <summary>The outcome of its last <c>meshnet join</c>.</summary>
-    public Task<MembershipEvent>? Joining { get; private set; }
+    public bool HasStarted { get; private set; }
 
     /// <summary>What it tells of itself.</summary>
     public NodeRecord Record => new(Name, Address.Address, 1500, "1");
@@ -151,36 +138,24 @@ internal sealed class Host
     /// <summary>Why the daemon did not start, when it refused to.</summary>
     public string? StartRefusal { get; private set; }
 
-
-    /// <summary>Starts the daemon from what its disk holds; a machine that is in no cluster yet is made a member first.</summary>
-    public void Start()
-    {
-        if (IsUp || HasLeft)
-        {
-            return;
-        }
-
-        _starts++;
-        StartRefusal = null;
-        try
-        {
-            Boot();
-        }
-        catch (StoreException refusal)
-        {
-            StartRefusal = refusal.Message;
-        }
-    }
-
     /// <summary>kill -9: what was not on the disk is gone, and whoever waited for an answer gets none. The data path stays (I3).</summary>
     public void Crash()
+    {
+        _daemon?.Kill();
+        _daemon = null;
+        IsCut = false;
+        StopActors();
+        Disk.Crash();
+    }
+
+    public void StopActors()
     {
         if (System is not { } system)
         {
             return;
         }
 
-        (System, Parts, Admin, AdminActor, IsCut) = (null, null, null, null, false);
+        (System, Parts, Admin, AdminActor) = (null, null, null, null);
         Network.Close();
         _world.Loop.Abandon(system);
         Engine.Events.Forget();
@@ -188,7 +163,6 @@ internal sealed class Host
         Network.Tunnel.DropWatcher();
         Names = new NameServers();
         Plugin.Close();
-        Disk.Crash();
     }
 
     /// <summary>The host loses power: daemon, engine, containers and kernel are gone, the disks stay.</summary>
@@ -253,7 +227,7 @@ internal sealed class Host
 
     public void TakeSnapshot()
     {
-        if (IsUp)
+        if (HasEntered)
         {
             _snapshot = (Disk.Snapshot(), Witness.Epoch, [.. StoredBlocks]);
         }
@@ -277,6 +251,7 @@ internal sealed class Host
     {
         if (System is { } system)
         {
+            _daemon!.IsPaused = true;
             _world.Loop.Pause(system);
         }
     }
@@ -285,6 +260,7 @@ internal sealed class Host
     {
         if (System is { } system)
         {
+            _daemon!.IsPaused = false;
             _world.Loop.Resume(system);
         }
     }
@@ -306,15 +282,29 @@ internal sealed class Host
             : throw new Violation("bound", $"{Name} did not answer {message}: {asked.Exception?.InnerException?.Message ?? "silence"}");
     }
 
-    private void Boot()
+    /// <inheritdoc cref="HostStep.Start"/>
+    public void StartActors(Action<object?> then)
     {
         NodeIdentityStore identities = new(Disk, Witness);
         if (identities.Read() is null)
         {
-            identities.Create(new NodeIdentity(Id, Name, _world.ClusterId, JoinKey ?? Token, _machine.Fingerprint));
+            then(false);
+            return;
         }
 
-        StartedIdentity started = identities.Start(_machine, 1 + (uint)Random.Next(NodeIdentityStore.StepMax));
+        try
+        {
+            Boot(identities.Start(_machine, 1 + (uint)Random.Next(NodeIdentityStore.StepMax)), then);
+        }
+        catch (StoreException refusal)
+        {
+            then(new StepFailure(refusal.Message, RefusalCode.StoreUnwritable));
+        }
+    }
+
+    private void Boot(StartedIdentity started, Action<object?> then)
+    {
+        LifeRows rows = new(Disk.Read);
         if (_world.Broken.ForgottenEpochs)
         {
             started = started with { Epoch = 1 };
@@ -326,14 +316,13 @@ internal sealed class Host
         }
 
         _lastEpoch = started.Epoch;
-        _pasted = started.Node.Secret;
         ulong nonce = Random.NextUInt64();
         SplitMix64 seeds = new(Random.NextUInt64());
         EngineAdapter engine = new(Engine);
         QuietGateway gateway = new();
         MeshNodeSetup setup = new(
-            new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = IsJoining },
-            Index == 0,
+            new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = rows.IsJoining },
+            rows.Founds,
             Record,
             started.Node.Secret,
             new TransportSession(
@@ -361,21 +350,20 @@ internal sealed class Host
         IActorRef guardian = System.ActorOf(PropsFactory.Create(() => new MeshNodeActor(setup)), "mesh");
         IActorRef plugin = System.ActorOf(PluginActor.Props(engine, engine, new PluginOptions()), "plugin");
         Plugin.Open(plugin);
-        _ = _world.Loop.Ask<MeshNodeParts>(guardian, new GetMeshNodeParts(), TimeSpan.FromSeconds(30)).ContinueWith(
-            asked => Enter(plugin, asked, seeds.Child("admin")),
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default);
+        _daemon!.Ask(guardian, new GetMeshNodeParts(), TimeSpan.FromSeconds(30), answer =>
+        {
+            if (answer is MeshNodeParts parts)
+            {
+                Enter(System, plugin, parts, seeds.Child("admin"));
+            }
+
+            then(answer is StepFailure ? answer : true);
+        });
     }
 
-    private void Enter(IActorRef plugin, Task<MeshNodeParts> asked, SplitMix64 random)
+    private void Enter(ActorSystem system, IActorRef plugin, MeshNodeParts parts, SplitMix64 random)
     {
-        if (!asked.IsCompletedSuccessfully || System is not { } system)
-        {
-            return;
-        }
-
-        Parts = asked.Result;
+        Parts = parts;
         AdminActor = HasAdmin ? system.ActorOf(PropsFactory.Create(() => new AdminActor(_world, this, Parts.Membership, random)), "admin") : null;
         if (_world.Underlay.Sites.Count > 0)
         {
@@ -391,59 +379,10 @@ internal sealed class Host
         }
 
         plugin.Tell(new MeshEntered(Parts.Actors), ActorRefs.NoSender);
-        JoinIfAlone();
     }
-
-    /// <summary><c>meshnet join</c>, typed again for as long as it did not succeed.</summary>
-    public void JoinIfAlone()
-    {
-        if (Index == 0 || Parts is not { } parts || Disk.Rows(RememberedPeer.Bucket).Any(IsMember))
-        {
-            return;
-        }
-
-        if (JoinKey is null && !Token.Equals(_pasted) && !IsKnown)
-        {
-            // The mesh's key has changed since the token was copied.
-            _world.Loop.Schedule(TimeSpan.Zero, BeginAnew);
-        }
-        else
-        {
-            Joining = _world.Loop.Ask<MembershipEvent>(parts.Membership, new JoinCluster(AddressOf(Contact())), TimeSpan.FromMinutes(1));
-        }
-    }
-
-    /// <summary>What <c>meshnet token</c> prints now on the first member.</summary>
-    private ClusterSecret Token => _world.Members.FirstOrDefault(other => other != this && other.HasStarted) is { } member
-        ? Keyring.Load(member.Disk.Read, _world.Secret).Newest.Secret
-        : _world.Secret;
-
-    private void BeginAnew()
-    {
-        Crash();
-        (Disk, Witness, _lastEpoch) = (new Disk { Crashed = OnCrashedInCommit }, new StartWitness(), 0);
-        Start();
-    }
-
-    private bool IsMember(KeyValuePair<byte[], byte[]> row) =>
-        RememberedPeer.FromRow(row.Key, row.Value) is { State: RememberedPeer.Standing.Member } peer && peer.Id != Id;
 
     /// <summary>Some other member has heard of it.</summary>
     public bool IsKnown => _world.Members.Any(other => other != this && other.Disk.Rows(Buckets.Watermark).Any(row => LogRows.Owner(row.Key) == Id));
-
-    /// <summary>Any member: an operator pastes the line of one, and two hosts that have joined nothing but each other are an island.</summary>
-    private Host Contact()
-    {
-        if (JoinsThrough is { } contact)
-        {
-            return contact;
-        }
-
-        SortedSet<NodeId> members = [_world.Hosts[0].Id, .. _world.Hosts[0].Disk.Rows(Buckets.Watermark).Select(row => LogRows.Owner(row.Key))];
-        Host[] others = [.. _world.Members.Where(other => other != this && other.IsUp && members.Contains(other.Id) && (other.Network.Site ?? Network.Site) == Network.Site
-            && other.Network.HasIpv4 && (Network.HasIpv4 || other.Network.Ipv6 is not null))];
-        return others.Length == 0 ? _world.Hosts[0] : others[Random.Next(others.Length)];
-    }
 
     private IPEndPoint AddressOf(Host contact) =>
         contact.Network.Site is { } site && site != Network.Lan ? new(site.Public, Addresses.Port)

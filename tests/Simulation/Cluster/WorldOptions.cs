@@ -12,6 +12,9 @@ internal sealed record WorldOptions
     /// <summary>Where each host is; empty for a flat world, in which all reach each other.</summary>
     public ImmutableArray<Placement> Places { get; init; } = [];
 
+    /// <summary>The mesh encrypts public paths from its start.</summary>
+    public bool IsPrivate { get; init; }
+
     public MeshSettings Mesh { get; init; } = new()
     {
         FoundsWithLockout = true,

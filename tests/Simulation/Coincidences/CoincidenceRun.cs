@@ -108,7 +108,7 @@ internal sealed class CoincidenceRun(Coincidence coincidence, Action<string>? tr
         _mesh.BringAllBack();
         Stage.Pass(Step);
         Await(FindUnsettled);
-        _mesh.RemoveLost(includesTarget: !coincidence.Procedure.EndsTarget);
+        _mesh.RemoveLost();
         Await(FindUnsettled);
         _mesh.AddWaitingHosts();
         Await(() => FindUnsettled() ?? FindDisagreement());
@@ -120,7 +120,8 @@ internal sealed class CoincidenceRun(Coincidence coincidence, Action<string>? tr
         Check();
 
         Array.ForEach(Commands, command => command.Finish?.Invoke(_mesh));
-        _mesh.RemoveLost(includesTarget: true);
+        trace?.Invoke("step: an operator follows the remedies");
+        Stage.FollowRemedies(_mesh.Server);
         Await(() => FindUnsettled() ?? FindLoss());
         KernelChecks.Check(_mesh, rebooted: []);
     }

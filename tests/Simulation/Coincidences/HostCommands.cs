@@ -1,5 +1,3 @@
-using MeshNet.Actors.Identity;
-using MeshNet.Protocol.Keys;
 using MeshNet.Simulation.Scenarios;
 
 namespace MeshNet.Simulation.Coincidences;
@@ -32,7 +30,6 @@ internal static class HostCommands
         Name = "node rm --force",
         Prepare = mesh => mesh.Target.Crash(),
         Run = mesh => mesh.Order(new RemoveNodes([mesh.Target.Name], AssertOff: false, Force: true)),
-        Finish = mesh => mesh.Lose(mesh.Target),
     };
 
     public static readonly OperatorCommand RemoveDeparted = RemoveDead with
@@ -61,7 +58,7 @@ internal static class HostCommands
     {
         Lifetime = Lifetime.Eventual,
         Check = KernelChecks.CheckForgotten,
-        Finish = EraseTarget,
+        Finish = CheckErased,
     };
 
     public static readonly OperatorCommand Join = new(
@@ -72,13 +69,10 @@ internal static class HostCommands
         Lifetime = Lifetime.Eventual,
     };
 
-    /// <summary>This is the last step of <c>meshnet leave</c>.</summary>
-    private static void EraseTarget(OperatedMesh mesh)
+    private static void CheckErased(OperatedMesh mesh)
     {
         Host target = mesh.Target;
-        Keyring held = Keyring.Load(target.Disk.Read, mesh.World.Secret);
-        StoreEraser.Erase(target.Disk, () => target.Witness.Epoch = 0);
-        bool isReadable = held.Keys.Any(key => target.Disk.Reveals(key.Secret.Bytes.ToArray()));
+        bool isReadable = target.ErasedKeys?.Keys.Any(key => target.Disk.Reveals(key.Secret.Bytes.ToArray())) == true;
         Stage.Require(!isReadable, "I13", $"{target.Name} has left, and its store's files still hold a key");
     }
 }

@@ -1,5 +1,4 @@
 using MeshNet.Protocol.Bootstrap;
-using MeshNet.Protocol.Keys;
 using MeshNet.Simulation.Scenarios;
 
 namespace MeshNet.Simulation.Coincidences;
@@ -82,8 +81,6 @@ internal static class JoinCommands
             bool isReported = KeyCommands.ReportOf(host).Exposures.Any(problem => problem.Subject == intruder.Name);
             Stage.Require(!isMember || isReported, "I15", $"{host.Name} does not report the use of a revoked token");
         }
-
-        mesh.Lose(intruder);
     }
 
     private static void CheckInvitationHasEnded(OperatedMesh mesh, Host host)
@@ -109,10 +106,8 @@ internal static class JoinCommands
             Host next = mesh.Honest.Contains(intruder.JoinsThrough) ? intruder.JoinsThrough! : mesh.Server;
             Stage.Ask<KeyReport>(next, RotateKey.Instance);
             mesh.Stage.Pass(2 * OperatedMesh.StepMilliseconds);
-            KeyId held = Keyring.Load(intruder.Disk.Read, intruder.JoinKey!).Newest.Id;
+            KeyId held = intruder.Keys.Newest.Id;
             Stage.Require(held.Generation == 0, "I15", $"{intruder.Name} was shut out, and has got key {held}");
         }
-
-        mesh.Lose(intruder);
     }
 }

@@ -59,7 +59,7 @@ internal static class KernelChecks
 
     public static void CheckLockedOut(OperatedMesh mesh, Host host)
     {
-        Keyring stolen = Keyring.Load(mesh.Target.Disk.Read, mesh.World.Secret);
+        Keyring stolen = mesh.Target.ErasedKeys ?? mesh.Target.Keys;
         bool sharesKey = Keyring.Load(host.Disk.Read, mesh.World.Secret).Keys
             .Any(key => !key.IsRetired && stolen.Find(key.Id.Fingerprint) is not null);
         Require(!sharesKey, "I13", $"{host.Name} accepts a key that the removed host has");

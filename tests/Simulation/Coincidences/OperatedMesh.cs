@@ -1,6 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Bootstrap;
-using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Sabotages;
 using MeshNet.Simulation.Scenarios;
@@ -24,7 +24,7 @@ internal sealed class OperatedMesh
     public OperatedMesh(Coincidence coincidence, Action<string>? trace)
     {
         _case = coincidence;
-        WorldOptions options = new() { Places = Layout(coincidence) };
+        WorldOptions options = new() { Places = Layout(coincidence), IsPrivate = !Procedure.IsLegacyMesh };
         options = options with { Mesh = options.Mesh with { FoundsWithLockout = !Procedure.IsLegacyMesh } };
         ulong seed = new SplitMix64(0).Child(coincidence.ToString()).NextUInt64();
         Stage = new(new World(seed, coincidence.Hosts, Broken.None, options, trace));
@@ -33,7 +33,6 @@ internal sealed class OperatedMesh
         Stage.Gather();
         if (!Procedure.IsLegacyMesh)
         {
-            Stage.Ask<Acknowledged>(Server, new DescribeEncryption(EncryptionStage.Required));
             TargetToken = AdmissionToken.Find(Stage.Ask<JoinSecret>(Target, new GetOwnToken()).Secret)!.Id;
         }
 
@@ -153,7 +152,7 @@ internal sealed class OperatedMesh
         }
     }
 
-    public void RemoveLost(bool includesTarget) => Remove([.. _lost.Except(includesTarget ? [] : [Target])]);
+    public void RemoveLost() => Remove([.. _lost.Except(Procedure.EndsTarget ? [Target] : [])]);
 
     /// <summary>A host that cannot join now does so when all hosts are back.</summary>
     /// <param name="waitsForAll">A simulated host joins with the mesh's key, so no other may have a newer one.</param>
@@ -175,14 +174,12 @@ internal sealed class OperatedMesh
     {
         Host joiner = NewHost(contact, World.Options.Places.ElementAtOrDefault(contact.Index));
         _cutOff.ForEach(host => Stage.Part(host == contact ? [host, joiner] : [host]));
-        joiner.IsJoining = true;
         joiner.Start();
         Stage.Pass(1000);
         Stage.Until(
             TimeSpan.FromSeconds(30),
-            () => Stage.Status(joiner) is { Synced: true, IsJoining: false } ? null : $"{joiner.Name} has not joined",
+            () => joiner.HasEntered ? null : $"{joiner.Name} has not joined",
             stepMilliseconds: 1000);
-        joiner.IsJoining = false;
         Stage.Ask<Acknowledged>(joiner, credential);
         return joiner;
     }
@@ -192,15 +189,13 @@ internal sealed class OperatedMesh
     {
         _cutOff.Remove(Author);
         Server = NewHost(Author);
-        Server.IsJoining = true;
         World.Underlay.HealCuts();
         _cutOff.ForEach(host => Stage.Part([host]));
         Server.Start();
         LostServer.Call(Stage, [Author], Server);
-        MembershipEvent join = Stage.Await(Server.Joining!);
-        Stage.Require(join is MembershipEvent.JoinSucceeded, "R26", $"the new server does not join: {join}");
+        StepFailure? join = Stage.Await(Server.Joining!);
+        Stage.Require(join is null, "R26", $"the new server does not join: {join}");
         Stage.Require(!Stage.Members(Server).Members[Server.Id].IsOutboundOnly, "R26", "the new server is not open");
-        Server.IsJoining = false;
         CallServer();
     }
 
@@ -223,8 +218,9 @@ internal sealed class OperatedMesh
         }
     }
 
-    private static bool Accepts(Host host, IMeshRequest request) =>
-        host.Ask<object>(host.Parts!.Mesh, request) is not Refused;
+    private bool Accepts(Host host, IMeshRequest request) => request is RemoveNodes removal
+        ? Stage.Await(host.Remove(removal)) is null
+        : host.Ask<object>(host.Parts!.Mesh, request) is not Refused;
 
     private static void Start(Host host)
     {
@@ -254,7 +250,6 @@ internal sealed class OperatedMesh
         Host host = new(World, index, World.Random.Child($"new {index}"), place)
         {
             JoinsThrough = contact,
-            JoinKey = Keyring.Load(contact.Disk.Read, contact.JoinKey ?? World.Secret).Newest.Secret,
             HasAdmin = false,
         };
         World.Hosts.Add(host);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using MeshNet.Protocol.Mesh;
 using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Admin;
 using MeshNet.Simulation.Runs;
@@ -107,7 +106,7 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             case 9 when menu.Has(Fault.CrashesInCommit): CutInCommit(host); break;
             case 10 when menu.Has(Fault.EngineCrashes): Away(host, host.Engine.Crash); break;
             case 11 when menu.Has(Fault.KernelDamage): Damage(host); break;
-            case 12 when menu.Has(Fault.Leaving) && CanLeave(host) && HasJoined(host): workload.Leave(host); break;
+            case 12 when menu.Has(Fault.Leaving) && CanLeave(host): workload.Leave(host); break;
             case 14 when menu.Has(Fault.Removals) && CanLeave(host): Remove(host); break;
             case 15 when menu.Has(Fault.NewAddresses) && CanMove(host): Move(host); break;
             case 16 when menu.Has(Fault.KeyChanges): workload.RotateKey(host); break;
@@ -162,9 +161,6 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
             host.Engine.Start();
         }
     }
-
-    /// <summary>The daemon runs no leave during a join, and erases an unfinished join at its next start.</summary>
-    private static bool HasJoined(Host host) => MeshLoader.HasJoined(host.Disk.Read);
 
     /// <summary>A majority stays, of those who vote before the late ones are admitted: without it nothing is decided any more.</summary>
     private bool CanLeave(Host host)

@@ -129,20 +129,15 @@ internal sealed class SeedRun
     private void ComeToRest(Workload workload)
     {
         Rest rest = new(_world);
-        KeyOperator keys = new(_world, workload);
+        RemedyFollower follower = new(_world, workload);
         TimeSpan end = _world.Now + RestMax;
         _world.Pass(TimeSpan.FromSeconds(10));
         while (true)
         {
             Look();
             rest.TakeAwayRemoved();
-            keys.Help();
+            follower.Follow();
             workload.RestartLostContainers();
-            foreach (Host host in _world.Members)
-            {
-                host.JoinIfAlone();
-            }
-
             string? unrest = workload.IsQuiet ? rest.FindUnrest() : "something that a user asked for is still under way";
             if (unrest is null)
             {

@@ -1,8 +1,7 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Health;
-using MeshNet.Protocol.Mesh;
-using MeshNet.Protocol.Replication;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Simulation.Checks;
 
 namespace MeshNet.Simulation.Runs;
@@ -100,7 +99,7 @@ internal sealed class Workload(World world, SplitMix64 random)
     /// <summary>What the status asks people to do after a rollback that no peer could detect: containers that the store has lost are restarted.</summary>
     public void RestartLostContainers()
     {
-        foreach (Host host in world.Members.Where(host => host is { WasRolledBack: true, Parts: not null } && Scenarios.Stage.Status(host).Quarantine is null))
+        foreach (Host host in world.Members.Where(host => host is { WasRolledBack: true, Parts: not null } && !Scenarios.Stage.Status(host).Standing.IsRetired))
         {
             string[] links = [.. ProblemBoard.Of(host.System!).Reported.Where(problem => problem.Type.Code == DriverProblems.UnknownLink.Code).Select(problem => problem.Subject)];
             foreach (LiveContainer live in world.Live.Containers.Values.Where(live => links.Contains(live.Link.Name) && !live.Container.IsLocked).ToArray())
@@ -133,14 +132,8 @@ internal sealed class Workload(World world, SplitMix64 random)
     /// <summary>Takes a host out of the mesh: its containers are removed, and it leaves as soon as it may.</summary>
     public void Leave(Host host) => Begin(LeaveAsync(host));
 
-    /// <summary><c>meshnet node rm</c>: may be refused, and is not asked again then.</summary>
-    public void Remove(Host by, Host target)
-    {
-        if (by.Parts is { } parts)
-        {
-            Begin(AskAsync(parts.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: false)));
-        }
-    }
+    /// <summary><c>meshnet node rm</c>, repeated only if it asks for <c>--force</c> for a reachable host.</summary>
+    public void Remove(Host by, Host target) => Begin(RemoveAsync(by, new([$"{target.Id}"], AssertOff: false)));
 
     /// <summary><c>meshnet key rotate</c>: refused while another change goes on.</summary>
     public void RotateKey(Host by)
@@ -158,13 +151,21 @@ internal sealed class Workload(World world, SplitMix64 random)
         Begin(RemoveForGoodAsync(host));
     }
 
+    private static async Task RemoveAsync(Host by, RemoveNodes command)
+    {
+        if (await by.Remove(command) is { Code: RefusalCode.HostReachable })
+        {
+            await by.Remove(command with { Force = true });
+        }
+    }
+
     private async Task RemoveForGoodAsync(Host target)
     {
         while (true)
         {
             Host by = world.Hosts[random.Next(world.Hosts.Count)];
-            object? answer = by.Parts is { } parts ? await AskAsync(parts.Mesh, new RemoveNodes([target.Id.ToString()], AssertOff: true)) : null;
-            if (answer is NodesRemoved || (answer is Messages.Refused && IsKnownToNobody(target)))
+            StepFailure? failure = await by.Remove(new([$"{target.Id}"], AssertOff: true));
+            if (failure is null || (failure.Code == RefusalCode.BadArgument && IsKnownToNobody(target)))
             {
                 return;
             }
@@ -175,9 +176,9 @@ internal sealed class Workload(World world, SplitMix64 random)
 
     /// <summary>Its join never got as far as a record on any member's disk, so there is nothing to remove.</summary>
     private bool IsKnownToNobody(Host host) =>
-        world.Members.All(member => member.Parts is not null && member.Disk.Rows(Buckets.Watermark).All(row => LogRows.Owner(row.Key) != host.Id));
+        world.Members.All(member => member.Parts is not null && !Disks.HasNodeRecordOf(member, host.Id));
 
-    private async Task LeaveAsync(Host host)
+    private static async Task LeaveAsync(Host host)
     {
         host.IsLeaving = true;
         while (!host.HasLeft && !IsRemoved(host))
@@ -187,11 +188,7 @@ internal sealed class Workload(World world, SplitMix64 random)
                 await Quietly(host.Engine.RemoveAsync(container));
             }
 
-            if (host.Parts is { } parts && await AskAsync(parts.Mesh, LeaveMesh.Instance) is Acknowledged)
-            {
-                host.Vanish();
-            }
-            else
+            if (await host.Leave() is not null)
             {
                 await host.Plugin.PassAsync(TimeSpan.FromSeconds(1));
             }

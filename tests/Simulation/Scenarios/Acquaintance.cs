@@ -58,7 +58,7 @@ internal static class Acquaintance
         List<(Host Of, StoreWrite[] Rows)> known = [.. hosts.Select(host => (host, Rows(host)))];
         foreach (Host host in hosts)
         {
-            host.Disk.Commit([.. known.Where(other => other.Of != host).SelectMany(other => other.Rows)]);
+            host.CreateIdentity([.. known.Where(other => other.Of != host).SelectMany(other => other.Rows)]);
         }
     }
 

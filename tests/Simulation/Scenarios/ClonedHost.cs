@@ -45,7 +45,7 @@ internal static class ClonedHost
         RequireRefusal(late);
         stage.Run(original, Network, "after");
         stage.ComeToRest(60);
-        Stage.Require(stage.Hosts.All(host => Stage.Status(host).Quarantine is null), "R9", "a clone has stopped a member");
+        Stage.Require(stage.Hosts.All(host => !Stage.Status(host).Standing.IsRetired), "R9", "a clone has stopped a member");
     }
 
     /// <summary>It is none of the world's hosts, so the checks at rest hold only if it has changed nothing there.</summary>

@@ -15,7 +15,7 @@ internal static class FailedJoins
         stage.ComeToRest(60);
         Host contact = stage.Hosts[0];
         Host[] joiners = [.. Enumerable.Range(nodes, 4).Select(index =>
-            new Host(stage.World, index, stage.World.Random.Child($"joiner {index}")) { IsJoining = true, JoinsThrough = contact })];
+            new Host(stage.World, index, stage.World.Random.Child($"joiner {index}")) { JoinsThrough = contact })];
         (Host one, Host other, Host deaf, Host sound) = (joiners[0], joiners[1], joiners[2], joiners[3]);
 
         (one.JoinsThrough, other.JoinsThrough) = (other, one);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Simulation.Checks;
 using static MeshNet.Simulation.Cluster.Placement;
 
@@ -57,7 +58,6 @@ internal static class LostServer
         Host server = new(stage.World, mesh.Hosts.Count, stage.World.Random.Child("server"), Open)
         {
             JoinsThrough = home,
-            IsJoining = true,
         };
         stage.World.Hosts.Add(server);
         if (keepsAddress)
@@ -69,8 +69,8 @@ internal static class LostServer
 
         server.Start();
         Call(stage, [home], server);
-        MembershipEvent join = stage.Await(server.Joining!);
-        Stage.Require(join is MembershipEvent.JoinSucceeded, "R26", $"the new server does not join: {join}");
+        StepFailure? join = stage.Await(server.Joining!);
+        Stage.Require(join is null, "R26", $"the new server does not join: {join}");
         Stage.Require(!Stage.Members(server).Members[server.Id].IsOutboundOnly, "R26", "the new server is not open");
         Call(stage, [.. stage.World.Members.Except([home, server])], server);
         stage.Until(TimeSpan.FromSeconds(60), stage.FindStranger, stepMilliseconds: 500);

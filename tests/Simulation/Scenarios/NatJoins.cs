@@ -138,7 +138,7 @@ internal static class NatJoins
             flows.RequireNoLoss("R9", $"beside the clone at {place}");
             stage.Run(original, NatMesh.Network, $"beside{number}");
             stage.ComeToRest(30);
-            Stage.Require(stage.Hosts.All(host => Stage.Status(host).Quarantine is null), "R9", $"the clone at {place} has stopped a member");
+            Stage.Require(stage.Hosts.All(host => !Stage.Status(host).Standing.IsRetired), "R9", $"the clone at {place} has stopped a member");
             output.WriteLine($"the clone at {place} stops, and the original goes on");
             clone.LosePower();
         }

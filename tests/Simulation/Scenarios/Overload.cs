@@ -51,7 +51,7 @@ internal sealed class Overload
         foreach (Host host in world.Hosts)
         {
             // The imitation of Akka.Cluster has other messages than the real one, so their cost would mean nothing.
-            (host.Processor, host.HasAdmin, host.IsJoining, host.JoinsThrough) = (_processor, false, host.Index > 0, world.Hosts[0]);
+            (host.Processor, host.HasAdmin, host.JoinsThrough) = (_processor, false, world.Hosts[0]);
         }
     }
 
@@ -101,19 +101,11 @@ internal sealed class Overload
         }
     }
 
-    /// <summary>How many are admitted and get the mesh's state in time. The others keep running, so that the collapse can be seen too.</summary>
+    /// <summary>How many are admitted and get the mesh's state in time. The others try again, so that the collapse can be seen too.</summary>
     private int AwaitJoins(Host[] joiners)
     {
-        _world.Loop.RunFor(SyncMax, () => joiners.All(host => host.Joining!.IsCompleted));
-        Host[] admitted = [.. joiners.Where(host => host.Joining is { IsCompletedSuccessfully: true, Result: MembershipEvent.JoinSucceeded })];
-        TimeSpan deadline = _world.Now + SyncMax;
-        int synced;
-        while ((synced = Statuses(admitted).Count(status => status is { Synced: true, IsJoining: false })) < admitted.Length && _world.Now < deadline)
-        {
-            _world.Pass(TimeSpan.FromMilliseconds(100));
-        }
-
-        return synced;
+        _world.Loop.RunFor(2 * SyncMax, () => joiners.All(host => host.Joining!.IsCompleted));
+        return joiners.Count(host => host.Joining is { IsCompleted: true, Result: null });
     }
 
     private void PauseAThird()

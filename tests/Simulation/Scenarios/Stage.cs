@@ -108,6 +108,18 @@ internal sealed class Stage
         return World.Now - begin;
     }
 
+    /// <summary>An operator does what status and errors say, and all machines must end up as healthy voters.</summary>
+    public void FollowRemedies(Host contact)
+    {
+        RemedyFollower follower = new(World, Workload) { Contact = contact };
+        Until(TimeSpan.FromMinutes(3), () => follower.Follow() ?? FindStranger() ?? FindWrongVoters(), 2000);
+
+        string? FindWrongVoters() =>
+            Ask<EpochReport>(contact, GetEpoch.Instance).Voters.SetEquals(World.Members.Select(host => host.Id))
+                ? null
+                : "the voters are not the hosts that exist";
+    }
+
     public void CreateNetwork(Host host, string name, string subnet)
     {
         Await(Workload.CreateNetwork(host.Engine, name, subnet));
@@ -169,9 +181,9 @@ internal sealed class Stage
     /// <summary>The first host that does not reach all others yet, or has not all that they have, as a sentence.</summary>
     public string? FindStranger()
     {
-        if (World.Members.FirstOrDefault(host => host.Parts is null) is { } starting)
+        if (World.Members.FirstOrDefault(host => !host.HasEntered) is { } starting)
         {
-            return $"{starting.Name} is starting";
+            return $"{starting.Name} is starting or joining";
         }
 
         int others = World.Members.Count() - 1;
@@ -181,7 +193,7 @@ internal sealed class Stage
             SwimStatus known = host.Ask<SwimStatus>(host.Parts!.Membership, new GetMembershipStatus());
             GossipStatus status = Status(host);
             root ??= status.RootHash;
-            if (known.Reachable < others || status.RootHash != root || !status.Synced)
+            if (known.Reachable < others || status.RootHash != root || (!status.Synced && others > 0))
             {
                 return $"{host.Name} reaches {known.Reachable} of {others} others and has {status.Records} records of {status.Logs} hosts";
             }

@@ -11,7 +11,7 @@ internal static class WriteAfterJoin
         foreach (Host host in stage.Hosts)
         {
             host.Start();
-            stage.Until(Bound, () => IsJoined(host) ? null : $"{host.Name} has not joined", stepMilliseconds: 1);
+            stage.Until(Bound, () => host.HasEntered ? null : $"{host.Name} has not joined", stepMilliseconds: 1);
             Task mine = stage.Workload.CreateNetwork(host.Engine, $"of{host.Index}", "");
             Task theirs = stage.Workload.CreateNetwork(stage.Hosts[host.Index / 2].Engine, $"beside{host.Index}", "");
             stage.Await(mine);
@@ -24,7 +24,4 @@ internal static class WriteAfterJoin
 
         stage.ComeToRest(60);
     }
-
-    /// <summary>This is when <c>meshnet join</c> returns.</summary>
-    private static bool IsJoined(Host host) => host.Parts is not null && (host.Index == 0 || Stage.Status(host).Synced);
 }

@@ -1,4 +1,4 @@
-namespace MeshNet.Daemon.Bootstrap;
+namespace MeshNet.Daemon.Mesh;
 
 /// <summary>Explains a join that got no answer, by what a TCP connection to the same port does.</summary>
 internal static class JoinFailure

@@ -1,0 +1,72 @@
+using MeshNet.Protocol.Tests.Keys;
+
+namespace MeshNet.Protocol.Tests.Lifecycle;
+
+/// <summary>What removals print, and which hosts their arguments mean.</summary>
+public sealed class RemovalAdviceTests
+{
+    [Fact]
+    public void Locking_half_of_the_voters_out_prints_the_command_that_finishes_it()
+    {
+        LockoutMesh mesh = new(4);
+        Array.ForEach([2, 3], mesh.Cluster.Stop);
+        Assert.Contains("when 3 of the 4 voters", Run(mesh, new(["host3"], AssertOff: false, Force: true)));
+
+        string advice = Run(mesh, new(["host4"], AssertOff: false, Force: true));
+
+        string ids = string.Join(' ', mesh.Cluster.Nodes.Skip(2).Order().Select(id => id.ToShortString()));
+        Assert.Contains($"run 'meshnet node rm {ids} --assert-off'", advice);
+        Assert.DoesNotContain("voters can be reached", advice);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_forced_removal_names_the_host_of_the_command_whoever_completes_it(int author)
+    {
+        LockoutMesh mesh = new(5);
+        Array.ForEach([2, 3, 4], mesh.Cluster.Stop);
+        mesh.Remove(author, 4, assertOff: false, force: true);
+        mesh.Pass(10);
+        mesh.Cluster.Stop(author);
+        Array.ForEach([2, 3], mesh.Boot);
+        mesh.Pass(30);
+
+        Assert.Equal($"host{author + 1}", mesh.Cluster.Ask<EpochReport>(3, GetEpoch.Instance).Removals.Single().By);
+    }
+
+    [Fact]
+    public void A_replacement_succeeds_if_the_former_identity_is_unknown_or_already_removed()
+    {
+        LockoutMesh mesh = new(3);
+        Assert.StartsWith("no former identity", Run(mesh, new(["host1"], AssertOff: true) { IsReplacement = true }));
+
+        mesh.Cluster.Stop(2);
+        Run(mesh, new(["host3"], AssertOff: true));
+        mesh.Describe(0, record => record with { Name = "host3" });
+
+        Assert.StartsWith("host3 was removed", Run(mesh, new(["host3"], AssertOff: true) { IsReplacement = true }));
+    }
+
+    [Fact]
+    public void A_name_may_differ_in_case_and_lack_its_domain_but_an_exact_one_comes_first()
+    {
+        LockoutMesh mesh = new(5);
+        mesh.Describe(2, record => record with { Name = "Edge.example.org" });
+        mesh.Describe(3, record => record with { Name = "db" });
+        mesh.Describe(4, record => record with { Name = "db.example.org" });
+        mesh.Pass(5);
+        Array.ForEach([2, 3], mesh.Cluster.Stop);
+
+        Assert.StartsWith("Edge.example.org was removed", Run(mesh, new(["edge"], AssertOff: true)));
+        Assert.StartsWith("db was removed", Run(mesh, new(["db"], AssertOff: true)));
+        Assert.StartsWith("db was removed", Run(mesh, new(["db"], AssertOff: true)));
+    }
+
+    private static string Run(LockoutMesh mesh, RemoveNodes command)
+    {
+        long request = mesh.Cluster.Send(0, command);
+        mesh.Pass(15);
+        return Assert.IsType<NodesRemoved>(mesh.Cluster.Answer(request)).Text;
+    }
+}
