@@ -7,17 +7,16 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
 
     private readonly HashSet<LabHost> _leaving = [];
     private readonly List<(LabHost Host, string Id)> _stopped = [];
-    private readonly HashSet<(LabHost Host, string Id)> _unconfirmed = [];
 
-    public Task Begin(LabHost host)
+    public Task Begin(LabHost host, ChaosRemedies remedies)
     {
         _leaving.Add(host);
-        return Continue(host);
+        return Continue(host, remedies);
     }
 
     /// <summary>A leave that a fault has interrupted cannot be undone, so it is repeated until it succeeds.</summary>
     /// <returns>True if the host has left now, even if no other host can confirm it.</returns>
-    public async Task<bool> Continue(LabHost host)
+    public async Task<bool> Continue(LabHost host, ChaosRemedies remedies)
     {
         if (!_leaving.Contains(host))
         {
@@ -41,23 +40,8 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
             _leaving.Remove(host);
         }
 
-        if (leave.Stderr.Split("run 'meshnet node rm ") is [_, var advice])
-        {
-            _unconfirmed.Add((host, advice.Split(' ')[0]));
-            return true;
-        }
-
-        return leave.Ok;
-    }
-
-    /// <summary>Removes the former identities that a leave named, because a join during a fault may fail to.</summary>
-    public async Task RemoveUnconfirmed()
-    {
-        foreach ((LabHost host, string id) in _unconfirmed)
-        {
-            await Eventually.Prints(
-                $"{id} is removed", () => host.MeshNet("node", "rm", id, "--assert-off"), _ => true, Timeout);
-        }
+        remedies.Read(leave);
+        return leave.Ok || leave.Stderr.Contains("this host has left the mesh", StringComparison.Ordinal);
     }
 
     /// <summary>A host that was removed while it was leaving has joined again.</summary>

@@ -9,6 +9,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
     /// <summary>For a host that was removed to hear of it, when all cuts have ended.</summary>
     private static readonly TimeSpan Healed = TimeSpan.FromMinutes(2);
 
+    private readonly ChaosRemedies _remedies = new(lab, journal);
     private readonly SortedDictionary<string, int> _done = new(StringComparer.Ordinal);
 
     /// <summary>How often each kind of action was done.</summary>
@@ -27,12 +28,6 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             }
 
             last = step.At;
-            if (TakesOutTooMany(step.Action))
-            {
-                journal.Write($"fault skipped: {step.Action}, because other hosts have not joined again");
-                continue;
-            }
-
             journal.Write($"fault: {step.Action}");
             await Do(step.Action);
             journal.Write($"fault done: {step.Action}");
@@ -56,17 +51,11 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             await Eventually.Becomes($"host {host} is in the mesh again", () => JoinAgain(host), joined => joined, Healed);
         }
 
-        await departures.RemoveUnconfirmed();
+        await Eventually.Becomes(
+            "no removal is asked for", _remedies.RemoveFormerIdentities, ids => ids.Length == 0, Healed);
         await departures.StartStopped();
         journal.Write("all faults undone");
     }
-
-    /// <summary>
-    /// The plan assumes that each rejoin succeeds, which a cut can prevent. If half of the voters are then locked out,
-    /// the mesh has no majority until an operator uses <c>--assert-off</c>.
-    /// </summary>
-    private bool TakesOutTooMany(ChaosAction action) =>
-        action is Remove or Leave && troubles.Removed.Count >= ChaosPlan.OffMax(lab.Hosts.Count);
 
     /// <summary>Any other host will do. One without a majority locks the host out, and completes the removal later.</summary>
     private async Task RemoveHost(int target)
@@ -88,7 +77,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
     private async Task<bool> JoinAgain(int number)
     {
         LabHost host = lab.Hosts[number - 1];
-        bool hasLeft = await departures.Continue(host);
+        bool hasLeft = await departures.Continue(host, _remedies);
         CommandResult status = await host.MeshNet("status");
         if (!troubles.Removed.Contains(number))
         {
@@ -108,6 +97,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             string line = (await through.MeshNet("token")).Stdout;
             CommandResult join = await host.Exec(Timeout, ["meshnet", "join", "--token", "-", through.Address], line);
             journal.Write($"{host.Name}: {(join.Ok ? join.Stdout : join.Stderr).Trim()}");
+            _remedies.Read(join);
             if (join.Ok && join.Stdout.StartsWith("joined", StringComparison.Ordinal))
             {
                 string[] running = (await host.Docker("ps", "-q")).Lines;
@@ -169,7 +159,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
             case Leave(var host):
                 troubles.Begin(host);
                 troubles.Remove(host);
-                await departures.Begin(lab.Hosts[host - 1]);
+                await departures.Begin(lab.Hosts[host - 1], _remedies);
                 break;
             case Rejoin(var host):
                 // If it cannot join yet, it stays removed until all faults are undone.
