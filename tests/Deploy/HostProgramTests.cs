@@ -56,12 +56,7 @@ public sealed class HostProgramTests(BuiltPackages packages) : CloudPair(package
 
         // Ingress does not enter by Docker's bridge.
         await Succeeds(First, $"{Fetch}; ! ping -c 1 -W 1 10.88.0.2");
-        _ = (await Second.Shell("nsenter -n -t $(docker inspect -f '{{.State.Pid}}' far) iptables -A INPUT -i mni0 -j DROP")).Output;
-        await Succeeds(Second, """
-            meshnet status | grep 'drop the traffic to ingress port 8080.*"bridge-accept-fwmark": "0x4000000/0x4000000" to'
-            meshnet ingress ls | grep bridge-accept-fwmark
-            meshnet bridge ls | grep 'bridge-accept-fwmark.*allow-direct-routing'
-            """);
+        await Succeeds(Second, "meshnet bridge ls | grep 'bridge-accept-fwmark.*allow-direct-routing'");
 
         _ = (await Second.Shell($"""
             for bridge in docker_gwbridge lan; do nft insert rule {Table} filter-forward-in__$bridge meta mark and 67108864 == 67108864 counter accept; done

@@ -12,7 +12,7 @@ public interface IIngressKernel : IBlockingAdapter
     const string Ipv6Rules = "IPv6";
 
     /// <summary>
-    /// Makes or repairs a container's ingress link. The link stays while a route lists the container.
+    /// Finds a container's address, and writes its rules for replies. Those stay while a route lists the container.
     /// </summary>
     IngressLocation Attach(IngressBackend backend);
 
@@ -47,8 +47,8 @@ public sealed record IngressLocation(uint? Address, string Error = "")
     /// <summary>Null if the container is unreachable.</summary>
     public IngressContainer? Container { get; init; }
 
-    /// <summary>Why <see cref="Address"/> is on the egress interface; null if it is on the ingress link.</summary>
-    public string? LinkObstacle { get; init; }
+    /// <summary>The container's replies are not dropped while the host's firewall is flushed.</summary>
+    public bool MayReplyInClear { get; init; }
 
     /// <summary>A finding for each port that the container is not known to serve.</summary>
     public ValueArray<IngressFinding> Findings { get; init; } = [];

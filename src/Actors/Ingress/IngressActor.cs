@@ -62,6 +62,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<TransitState>(OnTransit);
         Receive<Recheck>(_ => _backends.Starting.ForEach(Find));
         ReceiveNewest<MembershipView>(OnMembers);
+        Receive<EngineEvent>(OnEngineEvent);
         Receive<Found>(OnFound);
         Receive<GetIngressStatus>(_ => OnGetStatus());
         Receive<RefusalsEnded>(_ => _refusals = default);
@@ -97,6 +98,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         _membership.Tell(new GetMembershipView());
         Context.System.EventStream.Subscribe<TransitState>(Self);
         _transit?.Tell(new GetTransitState());
+        Context.System.EventStream.Subscribe<EngineEvent>(Self);
     }
 
     protected override IngressRoute[]? Desire()
@@ -191,6 +193,16 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         {
             _unreachable = unreachable;
             Follow(Pass.Change);
+        }
+    }
+
+    /// <summary>With another network, Docker may move a container's default route to another interface.</summary>
+    private void OnEngineEvent(EngineEvent happened)
+    {
+        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
+            && _backends.Has(happened.ContainerId))
+        {
+            Find(happened.ContainerId);
         }
     }
 

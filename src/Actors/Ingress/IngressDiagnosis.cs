@@ -87,9 +87,9 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends)
         {
             yield return IngressProblems.ContainerUnreachable.Raise(name, (port, name, place.Error));
         }
-        else if (place?.LinkObstacle is { } obstacle)
+        else if (place is { MayReplyInClear: true })
         {
-            yield return IngressProblems.LinkUnused.Raise(name, (name, obstacle));
+            yield return IngressProblems.RepliesUnguarded.Raise(name, name);
         }
 
         if (member.IsHealthy && place?.Address is not null

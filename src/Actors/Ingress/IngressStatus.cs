@@ -39,16 +39,15 @@ public static class IngressProblems
             + "is only on `--internal` networks has none.",
     };
 
-    public static readonly ProblemType<(string container, string reason)> LinkUnused = new(
+    public static readonly ProblemType<string> RepliesUnguarded = new(
         "ingress-link-unused",
         Severity.Notice,
-        "ingress enters container {container} by its egress interface, because {reason}. If this host's firewall is "
-            + "flushed, its replies can leave unencrypted for a moment",
+        "if this host's firewall is flushed, the replies of container {container} to ingress clients can leave "
+            + "unencrypted for a moment, because the container has a user namespace",
         Remedy.Inspect("docker inspect {container}"))
     {
-        Help = "Ingress normally enters a container by an interface of its own, `mni0`. This container's ports work "
-            + "without it, but pause for up to 5 s when a network is connected or disconnected. Let the server listen "
-            + "at 0.0.0.0, and let the container's firewall accept its ports on every interface.",
+        Help = "Under Docker's `userns-remap`, the kernel refuses the rule that prevents this. The container's ports "
+            + "work without it, except UDP ports past a VPN in the container.",
     };
 
     public static readonly ProblemType<(string port, string service, string network)> AcrossNat = new(
@@ -128,7 +127,7 @@ public static class IngressProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         Help = "The second port in `meshnet.ingress=HOSTPORT:PORT` must be one on which the server listens, at "
-            + "0.0.0.0. A firewall in the container, such as a VPN's kill switch, must let replies out on `mni0`.",
+            + "0.0.0.0.",
     };
 
     public static readonly ProblemType<(string port, string container, string reason)> NoListener = new(

@@ -23,6 +23,8 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     public IEnumerable<IngressMember> Rechecked =>
         _byId.Values.Where(known => known.Lookups > 1).SelectMany(known => known.Members);
 
+    public bool Has(string container) => _byId.ContainsKey(container);
+
     public bool IsStarting(string container) =>
         _byId[container] is { Lookups: <= RechecksMax, Place.Findings.IsEmpty: false };
 
@@ -91,7 +93,7 @@ internal sealed class LocalBackends(IIngressKernel kernel)
         return true;
     }
 
-    /// <summary>Makes or repairs a container's ingress link.</summary>
+    /// <summary>Finds where a container's connections enter, and repairs its rules.</summary>
     /// <returns>True if the container's <see cref="IngressLocation"/> has changed.</returns>
     public bool Attach(string container, string lookupError, MeshView view)
     {
@@ -104,7 +106,7 @@ internal sealed class LocalBackends(IIngressKernel kernel)
         known.Failures = place.Address is null ? known.Failures + 1 : 0;
 
         // While Docker connects or disconnects a network, a container has no default route for a moment.
-        bool mayRecover = known is { Failures: 1, Place: { Address: not null, LinkObstacle: null } };
+        bool mayRecover = known is { Failures: 1, Place.Address: not null };
         if (mayRecover || place == known.Place)
         {
             return false;

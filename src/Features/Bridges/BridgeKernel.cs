@@ -40,7 +40,7 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
                 {
                     result.Failed(KernelObject.Bridge, BridgeProblems.ExportOutdated.Raise($"{bridge.Subnet}", (bridge: bridge.Name, subnet: $"{bridge.Subnet}")));
                 }
-                else if (DockerTable.Read(host.Namespace).FindDrop($"{bridge.Subnet}", $"exported bridge {bridge.Name}", bridge.Name, isRouted: true) is { } drop)
+                else if (DockerTable.Read(host.Namespace).FindDrop($"{bridge.Subnet}", $"exported bridge {bridge.Name}", bridge.Name) is { } drop)
                 {
                     result.Failed(KernelObject.Bridge, drop);
                 }

@@ -3,13 +3,15 @@ using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Interop;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
-/// <summary>The containers that have an ingress link, remembered so that their rules can be removed with it.</summary>
+/// <summary>The containers that serve ingress ports, remembered so that their routes and rules can be removed.</summary>
 internal sealed class AttachedContainers(GatewayHost host)
 {
     private readonly Dictionary<string, Attached> _attached = [];
+    private readonly AliasRoutes _routes = new(host.Netlink);
 
     public IngressLocation Attach(IngressBackend backend)
     {
@@ -22,25 +24,41 @@ internal sealed class AttachedContainers(GatewayHost host)
                 return new(null, "has no network namespace of its own");
             }
 
-            ContainerRuleset ruleset = _attached.GetValueOrDefault(backend.Id)?.Ruleset ?? new();
-            IngressLocation place = new IngressAttachment(host, container, backend).Ensure(ruleset);
+            _routes.EnsureSources();
+            IngressLocation place = new IngressAttachment(host, container, backend).Ensure();
             if (place.Container is not null)
             {
-                _attached[backend.Id] = new(backend.ProcessId, container.Namespace.Inode, ruleset);
+                _attached[backend.Id] = new(backend.ProcessId, container.Namespace.Inode);
             }
 
             return place;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return new(null, $"cannot get its ingress link: {failure.Message}");
+            return new(null, $"cannot be prepared for ingress: {failure.Message}");
         }
     }
 
-    /// <summary>Removes the links and the rules of all other containers.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void KeepOnly(string[] containerIds)
+    public void EnsureRoutes(IngressContainer[] containers)
     {
+        foreach (IngressVeth veth in containers.SelectMany(container => container.Veths))
+        {
+            _routes.Ensure(veth);
+        }
+    }
+
+    /// <summary>Removes the routes, the links and the rules of all other containers.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    public void KeepOnly(IngressContainer[] containers)
+    {
+        if (containers.Length == 0)
+        {
+            _routes.RemoveAll();
+        }
+
+        _routes.KeepOnly(containers.SelectMany(container => container.Veths));
+        string[] containerIds = [.. containers.Select(container => container.Id)];
         new IngressLinks(host.Netlink).KeepOnly(containerIds);
         foreach ((string id, Attached former) in _attached.ExceptBy(containerIds, pair => pair.Key).ToArray())
         {
@@ -48,7 +66,7 @@ internal sealed class AttachedContainers(GatewayHost host)
             using ContainerSide? container = TryOpen(former.ProcessId);
             if (container?.Namespace.Inode == former.Namespace)
             {
-                new IngressEnd(container.Namespace, container.Netlink).Remove();
+                new ContainerReplies(container.Netlink).Remove();
             }
         }
     }
@@ -66,5 +84,5 @@ internal sealed class AttachedContainers(GatewayHost host)
         }
     }
 
-    private sealed record Attached(int ProcessId, ulong Namespace, ContainerRuleset Ruleset);
+    private sealed record Attached(int ProcessId, ulong Namespace);
 }

@@ -87,14 +87,14 @@ internal sealed class DatagramRelay(
         }
 
         IngressTarget target = Random.Shared.GetItems([.. targets.SelectMany(one => Enumerable.Repeat(one, one.Members))], 1)[0];
-        Session session = Open(target);
+        Session session = Open(client.Address, target);
         _sessions[(client, local)] = session;
         AnswerAsync(session, client, local).Observe("an ingress UDP session");
         return session;
     }
 
     /// <summary>The caller has taken a connection slot for it, which is given back if this fails.</summary>
-    private Session Open(IngressTarget target)
+    private Session Open(IPAddress client, IngressTarget target)
     {
         Socket? socket = null;
         try
@@ -102,6 +102,7 @@ internal sealed class DatagramRelay(
             socket = host.CreateSocket(target.Address.AddressFamily, SocketType.Dgram);
             // One target that does not answer ARP would otherwise block the port for all clients, once its send buffer is full.
             socket.Blocking = false;
+            ProxySource.Choose(socket, client, target);
             socket.Connect(new IPEndPoint(target.Address, target.Port));
             return new(target, socket);
         }

@@ -18,7 +18,7 @@ public static class IngressFeature
             "Ingress",
             [
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
-                IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.LinkUnused,
+                IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
                 IngressProblems.Overlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
                 IngressProblems.NoListener, IngressTrace.PortFails,
             ]))

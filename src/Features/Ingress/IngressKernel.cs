@@ -5,7 +5,6 @@ using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.RtNetlink;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
@@ -49,6 +48,8 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         KernelResult result = new();
         ImmutableArray<IngressRoute> open = _ports.Follow(ProxyUnlessForwarding(routes), result);
         int[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
+        IngressContainer[] containers = [.. open.SelectMany(route => route.Containers).Distinct()];
+        result.Try(KernelObject.Entry, "routes", () => _containers.EnsureRoutes(containers));
         if (!isIncremental && _written is { } last
             && !(last.Routes.SequenceEqual(open) && last.Uplinks.SequenceEqual(uplinks)))
         {
@@ -60,9 +61,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         _written = (open, uplinks);
         WriteRules(open, uplinks, isIncremental, result);
         result.Try(KernelObject.Entry, "conntrack", () => _connections.Follow(open));
-        result.Try(KernelObject.Rules, DockerTable.Name, () => FindDockersDrops(open, result));
-        string[] linked = [.. open.SelectMany(route => route.Containers, (_, container) => container.Id)];
-        result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(linked));
+        result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(containers));
         return result;
     }
 
@@ -112,21 +111,5 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         // On a host that is itself a container, the uplink is a veth too, but has a name such as eth0.
         static bool IsOfContainer(Link port) =>
             port.Group == OverlayNames.LinkGroup || port.Name.StartsWith("veth", StringComparison.Ordinal);
-    }
-
-    private void FindDockersDrops(ImmutableArray<IngressRoute> open, KernelResult result)
-    {
-        DockerTable? docker = null;
-        foreach (IngressRoute route in open)
-        {
-            Problem? drop = IngressRules.OnBridges(route).Select(target => RouteView.InterfaceTo(host.Netlink, target.Address))
-                .Select(bridge => (docker ??= DockerTable.Read(host.Namespace))
-                    .FindDrop($"{route.Ports}", $"ingress port {route.Ports}", bridge, isRouted: false))
-                .FirstOrDefault(problem => problem is not null);
-            if (drop is not null)
-            {
-                result.Failed(KernelObject.Port, drop);
-            }
-        }
     }
 }

@@ -178,13 +178,13 @@ internal sealed class ProxyListener : IDisposable
     /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
     private async Task<Socket?> ConnectAsync(Socket client)
     {
-        ImmutableArray<IngressTarget> targets =
-            FindTargets((IPEndPoint)client.RemoteEndPoint!, ((IPEndPoint)client.LocalEndPoint!).Address);
+        IPEndPoint source = (IPEndPoint)client.RemoteEndPoint!;
+        ImmutableArray<IngressTarget> targets = FindTargets(source, ((IPEndPoint)client.LocalEndPoint!).Address);
         List<IngressTarget> left = [.. targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
         while (left.Count > 0)
         {
             IngressTarget target = left[Random.Shared.Next(left.Count)];
-            if (await SocketRelay.ConnectAsync(_host, new(target.Address, target.Port)).ConfigureAwait(false) is { } socket)
+            if (await SocketRelay.ConnectAsync(_host, source.Address, target).ConfigureAwait(false) is { } socket)
             {
                 return socket;
             }

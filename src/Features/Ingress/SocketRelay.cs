@@ -1,6 +1,7 @@
 using System.Buffers;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
@@ -13,14 +14,15 @@ internal static class SocketRelay
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2.5);
 
     /// <returns>Null if the connection fails or times out.</returns>
-    public static async Task<Socket?> ConnectAsync(NetworkNamespace host, IPEndPoint target)
+    public static async Task<Socket?> ConnectAsync(NetworkNamespace host, IPAddress client, IngressTarget target)
     {
         Socket? socket = null;
         try
         {
-            socket = host.CreateSocket(target.AddressFamily, SocketType.Stream);
+            socket = host.CreateSocket(target.Address.AddressFamily, SocketType.Stream);
+            ProxySource.Choose(socket, client, target);
             using CancellationTokenSource limit = new(s_connectTimeout);
-            await socket.ConnectAsync(target, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(target.Address, target.Port, limit.Token).ConfigureAwait(false);
             return socket;
         }
         catch (Exception unreached) when (unreached is SocketException or OperationCanceledException or SystemCallException or ObjectDisposedException)

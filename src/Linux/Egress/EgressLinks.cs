@@ -20,7 +20,7 @@ public static class EgressLinks
         List<Link> foreign = [];
         foreach (Link end in inside.Links.List().Where(link => link.PeerNamespaceId is not null))
         {
-            Link? peer = FindPeer(host, sandbox, end);
+            Link? peer = host.FindPeer(end, sandbox);
             string? bridge = peer?.MasterIndex is { } master ? host.Links.Find(master)?.Name : null;
             bool isIngress = peer is not null && OverlayNames.IsOurs(peer, OverlayNames.IngressPrefix);
             if (isIngress || bridge is EngineGateway.NetworkName or GatewayLinks.Bridge)
@@ -49,12 +49,4 @@ public static class EgressLinks
                 : new SubnetAddress(own.Address, Math.Min(own.PrefixLength, LanBits)).Subnet;
         return [.. ranges.Distinct()];
     }
-
-    private static Link? FindPeer(RoutingNetlink host, NetworkNamespace sandbox, Link end) =>
-        end is { Kind: "veth", PeerIndex: > 0 }
-        && host.Links.Find(end.PeerIndex.Value) is { PeerNamespaceId: { } id } peer
-        && peer.PeerIndex == end.Index
-        && id == host.Namespaces.Find(sandbox)
-            ? peer
-            : null;
 }

@@ -19,9 +19,8 @@ public sealed class DockerTable(ImmutableArray<NftablesRule> rules)
     public static DockerTable Read(NetworkNamespace host) => new(NftablesRule.List(Name, host));
 
     /// <param name="what">Names the traffic.</param>
-    /// <param name="isRouted">The packets arrive with a container's address, without DNAT.</param>
     /// <returns>Null if packets with our mark reach the containers of the bridge.</returns>
-    public Problem? FindDrop(string subject, string what, string bridge, bool isRouted)
+    public Problem? FindDrop(string subject, string what, string bridge)
     {
         uint mark = Convert.ToUInt32(FirewallMark.Accepted, 16);
         NftablesRule[] forward = [.. RulesOf($"filter-forward-in__{bridge}")];
@@ -29,8 +28,8 @@ public sealed class DockerTable(ImmutableArray<NftablesRule> rules)
             && !forward.Any(rule => rule.Accepts && rule.Matches.Any(match => match.SelectsMark(mark)));
 
         // If the rule names further interfaces, the operator has chosen whom to trust.
-        bool needsRouting = isRouted
-            && RulesOf("raw-PREROUTING").Any(rule => rule.Drops && rule.Matches.Any(match => match.IsNotFrom(bridge)));
+        bool needsRouting =
+            RulesOf("raw-PREROUTING").Any(rule => rule.Drops && rule.Matches.Any(match => match.IsNotFrom(bridge)));
         string settings = string.Join(", ", new[] { needsMark ? AcceptMark : null, needsRouting ? DirectRouting : null }.OfType<string>());
         return settings.Length == 0 ? null : FirewallProblems.DockerTableDrops.Raise(subject, (what, settings));
     }

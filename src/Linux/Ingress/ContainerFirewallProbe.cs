@@ -4,9 +4,9 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Linux.Ingress;
 
 /// <summary>
-/// Tests whether a container's own firewall accepts packets on its ingress link. VPN containers often accept them only
-/// for the subnets that they found at their start. A probe packet is counted before and after the input chains, and
-/// TCP's reply around the output chains. No handshake completes and no datagram is delivered, so no service sees it.
+/// Tests whether a container's own firewall would admit a client from the internet. A probe packet is counted before
+/// and after the input chains, and TCP's reply around the output chains. No handshake completes and no datagram is
+/// delivered, so no service sees it.
 /// </summary>
 public static class ContainerFirewallProbe
 {
@@ -17,12 +17,9 @@ public static class ContainerFirewallProbe
     private const string Replied = "replied";
     private const string Left = "departed";
 
-    /// <summary>Tells a probe from the connections of the proxy, which have the same source.</summary>
-    private const short TimeToLive = 1;
+    private static string Match => $"ip saddr {TransitAddresses.V4.Prober}";
 
-    private static string Match => $"ip saddr {TransitAddresses.V4.Gateway} ip ttl {TimeToLive}";
-
-    private static string Reply => $"ip daddr {TransitAddresses.V4.Gateway} tcp flags & (syn | ack) == syn | ack";
+    private static string Reply => $"ip daddr {TransitAddresses.V4.Prober} tcp flags & (syn | ack) == syn | ack";
 
     private static string Body => $$"""
         chain before {
@@ -35,6 +32,10 @@ public static class ContainerFirewallProbe
             type filter hook input priority {{HookPriority.ProbeLast}}; policy accept;
             {{Match}} tcp flags & rst == rst accept
             {{Match}} counter name {{Passed}} meta l4proto udp drop
+        }
+        chain forwarded {
+            type filter hook forward priority {{HookPriority.ProbeFirst}}; policy accept;
+            {{Match}} drop
         }
         chain before_output {
             type filter hook output priority {{HookPriority.ProbeFirst}}; policy accept;
@@ -52,8 +53,9 @@ public static class ContainerFirewallProbe
     public static string[] FilteredHooks(NetworkNamespace container) =>
     [
         .. BaseChain.List(container)
-            .Where(chain => chain.Hook is "input" or "output" && ContainerRuleset.IsForeign(chain.Table))
+            .Where(chain => chain.Hook is "input" or "output" && !NftablesTable.IsOurs(chain.Table))
             .Select(chain => chain.Hook),
+        .. IptablesCache.HasLegacyTable(container, isIpv6: false, "filter") ? ["input", "output"] : Array.Empty<string>(),
     ];
 
     /// <returns>Each is true only if such a packet was seen before the firewall, and none after it.</returns>
@@ -66,10 +68,11 @@ public static class ContainerFirewallProbe
         TableContents? before = table.Read(sets: []);
         SocketType type = protocol == "tcp" ? SocketType.Stream : SocketType.Dgram;
         using Socket socket = host.CreateSocket(AddressFamily.InterNetwork, type);
-        socket.Ttl = TimeToLive;
+        socket.Ttl = IngressMark.Ttl;
         socket.Blocking = false;
         try
         {
+            socket.Bind(new IPEndPoint(TransitAddresses.V4.Prober, 0));
             socket.Connect(target);
             socket.Send(ReadOnlySpan<byte>.Empty);
         }

@@ -77,10 +77,12 @@ public sealed class IngressConnections(GatewayHost host)
         connections.Delete(connections.List((protocol, port) => protocol == Udp && targets.ContainsKey(port), family)
             .Where(entry => own.Contains(entry.Destination) && !targets[entry.Port].Contains(entry.Responder)));
 
-        // A flow that reaches a target at another of its addresses, as after an upgrade from 0.3.0, stays there.
+        // A flow that reaches a target by its ingress link, as after an upgrade from 0.4.0, stays there.
         IEnumerable<IPAddress> AddressesOf(IngressRoute route) => route.Containers
-            .Where(container => route.Targets.Any(target => target.Address.Equals(container.OnLink)))
-            .SelectMany(container => container.Addresses)
+            .Where(container => route.Targets.Any(target => container.Addresses.Contains(target.Address)))
+            .Select(container => container.OnLink)
+            .OfType<IPAddress>()
+            .SelectMany(onLink => new[] { onLink, TransitPlan.Ipv6Of(onLink) })
             .Concat(targetsOf(route).Select(target => target.Address));
     }
 }

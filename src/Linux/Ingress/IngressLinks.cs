@@ -3,13 +3,13 @@ using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Plans;
-using MeshNet.Linux.Transit;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Linux.Ingress;
 
 /// <summary>
-/// The ingress links: one veth from the host to each of its containers that serve an ingress port. A link ends with its
-/// container's namespace, and does not depend on the networks that the container is connected to.
+/// The ingress links. A container whose outbound traffic does not pass this host, as on a macvlan network, gets a veth
+/// just for ingress. Version 0.4.0 gave every container one, which stays for the connections from before an upgrade.
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class IngressLinks(RoutingNetlink netlink)
@@ -17,26 +17,25 @@ public sealed class IngressLinks(RoutingNetlink netlink)
     /// <summary>All of the links, for nftables.</summary>
     public const string Names = $"\"{OverlayNames.IngressPrefix}*\"";
 
+    /// <summary>Linux forwards no packet that was sent to this MAC, unless an nftables rule changes its type.</summary>
+    private static readonly MacAddress s_broadcast = MacAddress.Parse("ff:ff:ff:ff:ff:ff");
+
     public static string NameOf(string containerId) => OverlayNames.IngressPrefix + EndpointRecord.ShortId(containerId);
 
-    /// <returns>The container's IPv4 address on its link.</returns>
-    public IPAddress Ensure(string containerId, IngressEnd container, int mtu, bool hasIpv6)
+    /// <returns>The container's IPv4 address on its link; null if it has no link.</returns>
+    public IPAddress? Find(string containerId) =>
+        netlink.Links.Find(NameOf(containerId)) is { } link ? TransitAddresses.V4.ContainerOn(link.Index) : null;
+
+    public ContainerEntry Ensure(string containerId, RoutingNetlink inside, int mtu)
     {
         // Programs derive their ids from a MAC, so each container has its own. udev would replace a random one.
         MacAddress mac = MacAddress.LocallyAdministered(Convert.ToUInt64(EndpointRecord.ShortId(containerId), 16));
-        PlannedLink veth = Veth(NameOf(containerId), container.Namespace, mac) with { Mtu = mtu };
-        Link link = Configure(netlink, veth, hasIpv6);
-        Link end = Configure(container.Netlink, new(OverlayNames.IngressEnd) { Mtu = mtu }, hasIpv6);
-        TransitAddresses[] families = hasIpv6 ? [TransitAddresses.V4, TransitAddresses.V6] : [TransitAddresses.V4];
-        foreach (TransitAddresses family in families)
-        {
-            IPAddress address = family.ContainerOn(link.Index);
-            container.EnsureRouting(family, end.Index, address);
-            SetNeighbour(netlink, link.Index, address, end.Mac ?? mac);
-            PlanDiffer.Apply(netlink, new(), new() { Routes = [TransitRoutes.To(address, link.Index)] });
-        }
-
-        return TransitAddresses.V4.ContainerOn(link.Index);
+        Link link = Configure(netlink, Veth(NameOf(containerId), inside.Namespace, mac) with { Mtu = mtu });
+        SubnetAddress own = PlannedLink.Alone(TransitAddresses.V4.ContainerOn(link.Index));
+        Link end = Configure(inside, new(OverlayNames.IngressEnd) { Mtu = mtu, Addresses = [own] });
+        IPAddress gateway = TransitAddresses.V4.Gateway;
+        SetNeighbour(inside, end.Index, gateway, s_broadcast);
+        return new(end, own, gateway, new IngressVeth(link.Index, link.Name, own.Address, end.Mac ?? mac, gateway));
     }
 
     /// <summary>Removes the links of all other containers.</summary>
@@ -58,17 +57,10 @@ public sealed class IngressLinks(RoutingNetlink netlink)
         }
     }
 
-    private static Link Configure(RoutingNetlink side, PlannedLink link, bool hasIpv6)
+    /// <summary>IPv6 would add a multicast route.</summary>
+    private static Link Configure(RoutingNetlink side, PlannedLink link)
     {
-        // IPv6 is off on a new link, where it would add a multicast route. Once on, it stays for open connections.
-        bool isInUse = side.Links.Find(link.Name) is { IsUp: true } present && link.IsOutdated?.Invoke(present) != true;
-        ImmutableArray<(string, string)> withoutIpv6 =
-            isInUse ? [] : [.. InterfaceIpv6.Silent(link.Name), InterfaceIpv6.Off(link.Name)];
-        PlanDiffer.Apply(side, new(), new()
-        {
-            Links = [link],
-            Sysctls = hasIpv6 ? InterfaceIpv6.OnWithoutLinkLocal(link.Name) : withoutIpv6,
-        });
+        PlanDiffer.Apply(side, new(), new() { Links = [link], Sysctls = [InterfaceIpv6.Off(link.Name)] });
         return side.Links.Get(link.Name);
     }
 

@@ -11,7 +11,13 @@ public static class IngressObjects
     private static readonly IngressRoute s_port = new("tcp", 80, [new(Example.Address, 80, Members: 2, IsHere: false)])
     {
         Ipv6Targets = [new(TransitPlan.Ipv6Of(Example.Address), 80, Members: 1, IsHere: true)],
+        Containers = [new("", [new(1, "veth", Example.Address, MacAddress.Zero, Example.Address)], [])],
     };
+
+    private static readonly ReplyRules s_replies = new(
+        new(new() { Index = 1, Name = "eth1" }, PlannedLink.Alone(Example.Address), Example.Address, Veth: null),
+        mayRewrite: true,
+        isNarrow: false);
 
     private static readonly IngressRoute s_range = s_port with { Further = RangeRules.ReservedMax, ProxyPort = 80 };
 
@@ -21,26 +27,30 @@ public static class IngressObjects
             KernelPlace.Host,
             DeclaredKind.Link,
             $"{OverlayNames.IngressPrefix}*",
-            "the veth to a container with an ingress port"),
-        new(KernelPlace.Container, DeclaredKind.Link, OverlayNames.IngressEnd, "ingress ports"),
+            "the ingress link to a container without a bridge"),
+        new(KernelPlace.Container, DeclaredKind.Link, OverlayNames.IngressEnd, "ingress ports without a bridge"),
         new(
             KernelPlace.Host,
             DeclaredKind.Routing,
             $"{ReservedRange.IngressLinks}",
-            "the ingress links' routes, in the local table"),
+            "the routes to containers with ingress ports, in the local table")
+        {
+            RemoveRouting = (netlink, _) => new AliasRoutes(netlink).RemoveAll(),
+        },
         new(
             KernelPlace.Container,
             DeclaredKind.Routing,
             $"table {RoutingTable.IngressReplies}",
-            "replies to ingress clients, with two rules")
+            "replies to ingress clients, with a rule")
         {
-            RemoveRouting = (netlink, _) => new IngressEnd(netlink.Namespace, netlink).RemoveRules(),
+            RemoveRouting = (netlink, _) => new ContainerReplies(netlink).RemoveRouting(),
         },
         .. Chains(IngressRules.Chain, "ingress ports", IngressRules.Ipv6Table),
         Table(KernelPlace.Host, IngressRules.Table, "ingress ports", IngressRules.Body([s_port], [])),
         Table(KernelPlace.Host, IngressRules.Ipv6Table, "IPv6 ingress", IngressRules.Ipv6Body([s_port], [])),
         Table(KernelPlace.Host, RangeRules.Table, "large ingress ranges", IngressRules.RangesBody([s_range], [])),
-        Table(KernelPlace.Container, IngressEnd.UdpTable, "UDP ingress ports", IngressEnd.UdpRules),
+        Table(KernelPlace.Container, ReplyRules.Table, "replies to ingress clients", s_replies.Body),
+        new(KernelPlace.Container, DeclaredKind.NftablesTable, ContainerReplies.FormerTable, "UDP ingress of 0.4.0"),
         new(
             KernelPlace.Container,
             DeclaredKind.NftablesTable,

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Ingress;
@@ -31,9 +32,6 @@ public static class IngressRules
     public static string RangesBody(IngressRoute[] routes, ImmutableArray<IPAddress> addresses) =>
         RangeRules.Body(routes, Entry(addresses, "ip", "ip6"));
 
-    /// <summary>This host's containers that DNAT leads to by their egress interface.</summary>
-    public static IEnumerable<IngressTarget> OnBridges(IngressRoute route) => Translated(route).Where(IsOnBridge);
-
     /// <summary>
     /// DNAT is skipped for local containers, whose addresses other hosts use too, and cannot be used for 127.0.0.1. That traffic reaches the port
     /// itself, where the proxy handles it.
@@ -50,6 +48,7 @@ public static class IngressRules
         # A host without a transit link replies through this one only if it sees this one's address.
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
+            {{new DeliveryRules([.. routes], TransitAddresses.V4).LocalClients}}
         {{string.Concat(routes.SelectMany(Elsewhere))}}
         {{string.Concat(Hops(routes.SelectMany(route => Translated(route))).SelectMany(Ambiguous))}}
         }
@@ -70,6 +69,7 @@ public static class IngressRules
     {
         string ip = family.Keyword;
         IEnumerable<IngressRoute> open = routes.Where(route => route.Exclusion is null);
+        DeliveryRules delivery = new(routes, family);
         return $$"""
             {{string.Concat(routes.SelectMany(Targets))}}
             chain ports {
@@ -88,23 +88,15 @@ public static class IngressRules
             {{string.Concat(open.Select(RangeRules.SkipListeners))}}
                 {{Entry(addresses, ip)}}
             }
-            {{UdpSources(routes, family)}}
-            # An ingress link carries only replies. The transit table makes those for other hosts forwardable.
-            chain links {
-                type filter hook prerouting priority {{HookPriority.IngressLink}}; policy accept;
-                iifname != {{IngressLinks.Names}} accept
-                ct direction reply ct original {{ip}} daddr {{family.Hosts}} accept
-                ct direction reply meta pkttype set host accept
-                drop
-            }
+            {{delivery.Chains}}
+            {{LinkChains(routes, family)}}
             # A packet whose link is missing must not take the default route.
-            # Docker's nftables backend accepts an unpublished port on its bridges only by a mark.
             chain forward {
                 type filter hook forward priority {{HookPriority.BeforeFilter}}; policy accept;
+                {{delivery.Accept}}
                 oifname {{IngressLinks.Names}} ct status dnat accept
                 {{ip}} daddr {{family.Containers}} drop
             {{string.Concat(Hops(routes.SelectMany(route => route.Targets)).Select(Guard))}}
-            {{string.Concat(routes.SelectMany(Marks))}}
             }
             chain own_connections {
                 type filter hook output priority {{HookPriority.IngressOwnCalls}}; policy accept;
@@ -136,12 +128,26 @@ public static class IngressRules
     private static string ClosedHere(IngressRoute route, TransitAddresses family) =>
         $"{family.Keyword} daddr {family.Hosts} {PortOf(route)} ct state new drop\n";
 
-    /// <summary>Gives UDP replies the source that conntrack expects: see <see cref="IngressEnd.UdpRules"/>.</summary>
+    /// <summary>An ingress link carries only replies. The transit table makes those for other hosts forwardable.</summary>
+    private static string LinkChains(IngressRoute[] routes, TransitAddresses family) =>
+        routes.SelectMany(route => route.Containers).All(container => container.OnLink is null) ? "" : $$"""
+            {{UdpSources(routes, family)}}
+            chain links {
+                type filter hook prerouting priority {{HookPriority.IngressLink}}; policy accept;
+                iifname != {{IngressLinks.Names}} accept
+                ct direction reply ct original {{family.Keyword}} daddr {{family.Hosts}} accept
+                ct direction reply meta pkttype set host accept
+                drop
+            }
+            """;
+
+    /// <summary>Gives UDP replies on an ingress link the source that conntrack expects.</summary>
     private static string UdpSources(IngressRoute[] routes, TransitAddresses family)
     {
         string sources = string.Join(", ", routes.Where(route => route.Protocol == "udp")
             .SelectMany(route => route.Containers)
-            .Select(container => $"\"{IngressLinks.NameOf(container.Id)}\" : {family.Of(container.OnLink)}")
+            .Where(container => container.OnLink is not null)
+            .Select(container => $"\"{IngressLinks.NameOf(container.Id)}\" : {family.Of(container.OnLink!)}")
             .Distinct());
         return sources.Length == 0 ? "" : $$"""
             chain udp_sources {
@@ -154,10 +160,6 @@ public static class IngressRules
     private static string PortOf(IngressRoute route) => RangeRules.Match(route);
 
     private static string PortOf(IngressRoute route, IngressTarget target) => PortOf(route with { Port = target.Port });
-
-    private static bool IsOnBridge(IngressTarget target) => target.IsHere
-        && !TransitAddresses.V4.Containers.Contains(target.Address)
-        && !TransitAddresses.V6.Containers.Contains(target.Address);
 
     private static string Entry(ImmutableArray<IPAddress> addresses, params string[] families) => addresses.IsEmpty
         ? "fib daddr type local jump ports"
@@ -182,9 +184,16 @@ public static class IngressRules
     /// <summary>A host drops packets that come from an address of its own: its underlay address, or one that every host has, such as docker0's.</summary>
     private static IEnumerable<string> Ambiguous(IngressTarget hop) =>
     [
-        IsIpv4(hop.Transit!.To) ? $"        ip daddr {hop.Address} ip saddr {hop.Transit.To} masquerade\n" : "",
-        $"        ip daddr {hop.Address} {(IsIpv4(hop.Transit.From) ? $"ip saddr != {hop.Transit.From} " : "")}fib saddr type local masquerade\n",
+        IsIpv4(hop.Transit!.To)
+            ? $"ip daddr {hop.Address} ip saddr {hop.Transit.To} {Masquerade(LocalUnderlay.IsPrivate(hop.Transit.To))}\n"
+            : "",
+        $"ct status dnat ip daddr {hop.Address} {(IsIpv4(hop.Transit.From) ? $"ip saddr != {hop.Transit.From} " : "")}"
+            + $"fib saddr type local {Masquerade(isPrivate: true)}\n",
     ];
+
+    /// <summary>See <see cref="DeliveryRules.LocalClients"/>.</summary>
+    private static string Masquerade(bool isPrivate) =>
+        isPrivate && !UserNamespace.ForbidsPayloadWrites ? $"ip ttl set {IngressMark.Ttl} masquerade" : "masquerade";
 
     private static ImmutableArray<IngressTarget> Translated(IngressRoute route) =>
         [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
@@ -192,6 +201,7 @@ public static class IngressRules
     private static IEnumerable<string> Targets(IngressRoute route) => route.Targets.Select((target, index) => string.Create(
         CultureInfo.InvariantCulture,
         $"    chain {ChainOf(route, index)} {{\n"
+        + $"        {(target.IsHere ? $"ct label set {IngressMark.Label}" : "")}\n"
         + $"        meta l4proto {route.Protocol} dnat to {Destination(route, target)}\n    }}\n"));
 
     private static string Destination(IngressRoute route, IngressTarget target)
@@ -225,11 +235,6 @@ public static class IngressRules
             CultureInfo.InvariantCulture,
             $"        {PortOf(route)} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
     }
-
-    private static IEnumerable<string> Marks(IngressRoute route) => route.Targets.Where(IsOnBridge).Select(target => string.Create(
-        CultureInfo.InvariantCulture,
-        $"        ct state new ct status dnat {WordOf(target.Address)} daddr {target.Address} {PortOf(route, target)} "
-        + $"meta mark set meta mark | {FirewallMark.Accepted}\n"));
 
     private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
         string.Create(

@@ -83,10 +83,7 @@ internal static class NftablesConstants
     public const uint NFT_SET_EVAL = 32;
     public const uint NFT_SET_ELEM_INTERVAL_END = 1;
     public const uint NFT_META_MARK = 3;
-    public const uint NFT_META_IIF = 4;
-    public const uint NFT_META_OIF = 5;
     public const uint NFT_META_IIFNAME = 6;
-    public const uint NFT_META_OIFNAME = 7;
     public const uint NFT_CMP_EQ = 0;
     public const uint NFT_CMP_NEQ = 1;
     public const uint NFT_LOOKUP_F_INV = 1;

@@ -1,4 +1,3 @@
-using System.Text;
 using MeshNet.Linux.Namespaces;
 using static MeshNet.Linux.Interop.NftablesConstants;
 
@@ -105,16 +104,6 @@ public sealed record RuleMatch
         return this is { MetaKey: NFT_META_MARK, Comparison: NFT_CMP_EQ, Values: [{ Length: sizeof(uint) } value] }
             && BitConverter.ToUInt32(value) == (mark & mask);
     }
-
-    /// <summary>Whether the condition mentions a link: by its name, a wildcard, its index or its address.</summary>
-    public bool Mentions(string link, int index, IPAddress address) => Values.Any(value => MetaKey switch
-    {
-        // A whole name ends with zeros, and a wildcard is only a prefix.
-        NFT_META_IIFNAME or NFT_META_OIFNAME =>
-            link.PadRight(value.Length, '\0').StartsWith(Encoding.ASCII.GetString(value), StringComparison.Ordinal),
-        NFT_META_IIF or NFT_META_OIF => value.SequenceEqual(BitConverter.GetBytes(index)),
-        _ => value.SequenceEqual(address.GetAddressBytes()),
-    });
 
     /// <summary>Whether this is "iifname != LINK", with no further link.</summary>
     public bool IsNotFrom(string link) =>

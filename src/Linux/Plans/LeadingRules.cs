@@ -47,15 +47,16 @@ internal sealed class LeadingRules(RoutingNetlink netlink, AddressFamily family,
         return new KernelResult().Edited($"{verb} the routing rules for table {table}");
     }
 
+    /// <summary>Other programs' rules that stand before ours.</summary>
+    public PolicyRule[] Earlier() =>
+    [
+        .. netlink.Rules.List(family).TakeWhile(rule => rule.Table != table).Where(rule => rule.Table != RT_TABLE_LOCAL),
+    ];
+
     /// <summary>Names the rules that stand before ours, and their program, for a message.</summary>
     public string DescribeEarlier()
     {
-        PolicyRule[] earlier =
-        [
-            .. netlink.Rules.List(family)
-                .TakeWhile(rule => rule.Table != table)
-                .Where(rule => rule.Table != RT_TABLE_LOCAL),
-        ];
+        PolicyRule[] earlier = Earlier();
         string program = earlier.Select(ProgramOf).OfType<string>().FirstOrDefault("another program");
         string[] rules = [.. earlier.Select(rule => $"priority {rule.Priority}, table {rule.Table}")];
         return $"the routing rules of {program} ({KernelResult.Summary("; ", rules)})";

@@ -56,5 +56,15 @@ public sealed class RoutingNetlink : IDisposable
     public static RoutingNetlink Open(NetworkNamespace networkNamespace) =>
         new(NetlinkSocket.Open(networkNamespace), networkNamespace);
 
+    /// <summary>This namespace's end of a veth; null if the veth ends elsewhere.</summary>
+    /// <param name="end">A link in <paramref name="other"/>.</param>
+    public Link? FindPeer(Link end, NetworkNamespace other) =>
+        end is { Kind: "veth", PeerIndex: > 0 }
+        && Links.Find(end.PeerIndex.Value) is { PeerNamespaceId: { } id } peer
+        && peer.PeerIndex == end.Index
+        && id == Namespaces.Find(other)
+            ? peer
+            : null;
+
     public void Dispose() => _socket.Dispose();
 }

@@ -25,7 +25,7 @@ public static class HookPriority
     /// <summary>A container's DNS packets are sorted before conntrack, which is at -200.</summary>
     public const string DnsHeartbeat = "-300";
 
-    /// <summary>An ingress link is filtered as soon as conntrack knows the direction.</summary>
+    /// <summary>Ingress packets are recognised as soon as conntrack knows them, and before any DNAT.</summary>
     public const string IngressLink = "-199";
 
     /// <summary>An egress list is applied once conntrack knows the direction, and before any DNAT.</summary>
@@ -73,6 +73,12 @@ public static class HookPriority
     /// <summary>The VXLAN port's guard sees the result of every masquerade.</summary>
     public const string AfterSourceNat = "300";
 
+    /// <summary>An ingress packet gets its true destination and its TTL after every SNAT.</summary>
+    public const string IngressDelivery = "301";
+
+    /// <summary>An ingress packet gets its container's alias after all that Docker and VPNs do before routing.</summary>
+    public const string IngressAlias = "399";
+
     /// <summary>A firewall probe is counted again after every firewall.</summary>
     public const string ProbeLast = "400";
 
@@ -84,9 +90,6 @@ public static class HookPriority
 
     /// <summary>Packets are routed to and from exit hosts after the marks of any VPN.</summary>
     public const string ExitRouting = "402";
-
-    /// <summary>A container remembers only the UDP clients that its firewall admits.</summary>
-    public const string IngressUdpClients = "450";
 }
 
 /// <summary>MeshNet's packet and conntrack marks. In the host's namespace, a packet mark is a single bit.</summary>
@@ -152,6 +155,8 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     /// <summary>The peer that forwarded an ingress connection.</summary>
     public static readonly FieldRange TransitZone = new(Zone, 0, 0);
 
+    public static readonly FieldRange IngressLabel = new("ct label", IngressMark.Label);
+
     public static readonly FieldRange DnsZone = new(Zone, 0, 0) { Place = Container };
     public static readonly FieldRange ForwardedQuery = new(Mark, FirewallMark.ForwardedQuery) { Place = Container };
     public static readonly FieldRange ForwardedQueryConnection = ForwardedQuery with { Field = ConnectionMark };
@@ -176,6 +181,16 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
         new(Mark, Convert.ToUInt32(bit, 16), Convert.ToUInt32(bit, 16)) { IsFlag = true };
 }
 
+/// <summary>How the host and its containers tell ingress connections from all others.</summary>
+public static class IngressMark
+{
+    /// <summary>The conntrack label of a connection to a container of this host.</summary>
+    public const int Label = 105;
+
+    /// <summary>No routed packet has this TTL, so only the neighbour on a link can have set it (RFC 5082).</summary>
+    public const short Ttl = 255;
+}
+
 /// <summary>The numbers that mark a link, or a tc filter on one, as MeshNet's.</summary>
 public static class LinkMark
 {
@@ -196,7 +211,10 @@ public static class RoutingTable
     public const uint NarrowPaths = 0x6d65_7368;
 
     /// <summary>In a container: the replies to ingress clients. The packet mark of the same value selects it.</summary>
-    public const uint IngressReplies = NarrowPaths + 1;
+    public const uint IngressReplies = NarrowPaths + 2;
+
+    /// <summary>In a container: the same for the connections that version 0.4.0 opened.</summary>
+    public const uint FormerIngressReplies = NarrowPaths + 1;
 
     /// <summary>In the tunnel's namespace: VXLAN to relayed hosts.</summary>
     public const uint Relayed = 100;
@@ -217,7 +235,7 @@ public static class ReservedRange
     /// <summary>On the host: one address for each peer, by which replies are routed to it.</summary>
     public static readonly IPNetwork ReturnPaths = IPNetwork.Parse("248.0.0.0/16");
 
-    /// <summary>On the host and in containers: the addresses on ingress links.</summary>
+    /// <summary>On the host: the aliases of the containers with ingress ports.</summary>
     public static readonly IPNetwork IngressLinks = IPNetwork.Parse("252.0.0.0/8");
 
     /// <summary>The prefix of the IPv6 counterparts of the transit and ingress addresses.</summary>

@@ -31,11 +31,22 @@ public sealed class TransitAddresses
     /// <summary>One address for each peer, by which replies are routed to that peer. None leaves the host.</summary>
     public IPNetwork ReturnPaths => Range(ReservedRange.ReturnPaths);
 
-    /// <summary>The addresses on ingress links. None leaves the host.</summary>
+    /// <summary>One address for the veth of each container with an ingress port. None leaves the host.</summary>
     public IPNetwork Containers => Range(ReservedRange.IngressLinks);
 
-    /// <summary>The host's address on every ingress link. Index 1 is the loopback's, so no container gets it.</summary>
+    /// <summary>
+    /// The host's address on every ingress link, and the proxy's source for clients with public addresses. Index 1 is
+    /// the loopback's, so no container gets it.
+    /// </summary>
     public IPAddress Gateway => ContainerOn(1);
+
+    /// <summary>The source of the packets that test a container's firewall. No link has index 0.</summary>
+    public IPAddress Prober => ContainerOn(0);
+
+    /// <summary>What nftables calls the field that counts a packet's hops.</summary>
+    public string Ttl => this == V4 ? "ip ttl" : "ip6 hoplimit";
+
+    public static TransitAddresses For(IPAddress address) => address.AddressFamily == V4.Family ? V4 : V6;
 
     /// <summary>The kernel numbers links upwards, so an ended container's address is not given to the next.</summary>
     public IPAddress ContainerOn(int linkIndex) => Of(Ipv4.ToAddress(ContainersStart | ((uint)linkIndex & 0xff_ffff)));

@@ -57,7 +57,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await outbound.Carry();
         await Task.WhenAll(Nat.Run("start", Edge, "meshnet"), Nat.Run("start", Office, "meshnet"));
 
-        await Shows(Office, "nft list ruleset", "device \"mni");
+        await Shows(Office, "meshnet ingress ls", "works");
         await outbound.Carry();
         await inbound.Carry();
     }

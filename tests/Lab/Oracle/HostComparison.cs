@@ -230,7 +230,7 @@ public static class HostComparison
         tables =
             [.. tables, .. state.Tables.Where(one => one == "inet meshnet_ingress_ranges" && state.Mesh.HasIngress)];
 
-        // A container whose label is invalid, or that lost its port to another, has no ingress link.
+        // Only a container without a bridge, or one that version 0.4.0 attached, has an ingress link.
         IEnumerable<string> ingress = state.Containers.Where(one => one.AsksForIngress).Select(one => $"mni{one.Id[..12]}");
         ours = ours.Except(ingress);
         string[] exposed = [.. state.Mesh.Exposed.Select(HostEnd)];

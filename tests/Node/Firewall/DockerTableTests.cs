@@ -18,7 +18,7 @@ public sealed class DockerTableTests
         string chains = $"chain filter-forward-in__docker0 {{ {forward}; }}; chain raw-PREROUTING {{ {raw}; }};";
         Assert.Equal("", host.Execute("nft", $"table {DockerTable.Name} {{ {chains} }}").Error);
 
-        string message = DockerTable.Read(host.Namespace).FindDrop("", "it", "docker0", isRouted: true)?.Message ?? "";
+        string message = DockerTable.Read(host.Namespace).FindDrop("", "it", "docker0")?.Message ?? "";
 
         Assert.Equal(needsMark, message.Contains("bridge-accept-fwmark", StringComparison.Ordinal));
         Assert.Equal(needsRouting, message.Contains("allow-direct-routing", StringComparison.Ordinal));

@@ -12,6 +12,13 @@ namespace MeshNet.Node.Tests.Ingress;
 public sealed class IngressKernelTests : IDisposable
 {
     private const string EgressLink = "$(ip route show default | cut -d' ' -f5)";
+    private const string Strict = "sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.all.src_valid_mark=1";
+
+    private const string Vpn =
+        "ip link add wg0 up type bridge; ip address add 10.8.0.2/24 dev wg0; ip route add default dev wg0";
+
+    /// <summary>As on a macvlan network, the default route does not pass the host.</summary>
+    private const string NoBridge = $"ip link delete {EgressLink}; {Vpn} via 10.8.0.1";
 
     private readonly GatewayWorld _world = new();
     private readonly IngressKernel _kernel;
@@ -38,41 +45,70 @@ public sealed class IngressKernelTests : IDisposable
     }
 
     [PrivilegedFact]
-    public void A_container_without_a_default_route_gets_no_ingress()
+    public void A_container_without_outbound_traffic_gets_no_ingress()
     {
-        Shell(0, "ip route delete default");
+        Shell(0, $"ip link delete {EgressLink}");
         Assert.StartsWith("has no default route", Attach(0).Error, StringComparison.Ordinal);
     }
 
     [PrivilegedFact]
-    public void A_port_follows_its_container_when_another_takes_its_address()
+    public void The_next_holder_of_a_containers_address_gets_none_of_its_connections()
     {
         _kernel.Apply([Here(0)]);
-        Shell(0, "ip -4 address flush scope global");
+        Shell(0, $"ip link delete {EgressLink}");
         Shell(1, $"ip address add {Ipv4.ToAddress(AddressOf(0))}/20 dev {EgressLink}");
 
         Assert.True(AreApart(_world.Containers[1].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
-        Assert.Equal(OutsideAddress, AskFromOutside());
     }
 
     [PrivilegedTheory]
-    [InlineData("true", null)]
-    [InlineData("sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.all.src_valid_mark=1", null)]
-    [InlineData("iptables -P INPUT DROP; iptables -A INPUT -p tcp --dport 8080 -j ACCEPT", null)]
-    [InlineData("ip route add default dev lo table 51820; ip rule add not fwmark 51820 table 51820", null)]
-    [InlineData($"iptables -P INPUT DROP; iptables -A INPUT -i {EgressLink} -j ACCEPT", "rules for that interface")]
-    [InlineData("iptables -P OUTPUT DROP; iptables -A OUTPUT -o eth+ -j ACCEPT", "rules for that interface")]
-    [InlineData("iptables -P INPUT DROP; iptables -A INPUT -d 172.16.0.0/12 -j ACCEPT", "does not accept port 8080/tcp")]
-    [InlineData("iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -i eth -j DROP", null)]
-    [InlineData("ip rule add priority 2 table main", "priority 2, table 254")]
-    public void A_container_with_its_own_firewall_or_vpn_is_reached(string change, string? obstacle)
+    [InlineData("true")]
+    [InlineData(Strict)]
+    [InlineData($"iptables -P INPUT DROP; iptables -A INPUT -i {EgressLink} -j ACCEPT")]
+    [InlineData("iptables -P OUTPUT DROP; iptables -A OUTPUT -o eth+ -j ACCEPT")]
+    [InlineData("iptables -P INPUT DROP; iptables -A INPUT -d 172.16.0.0/12 -j ACCEPT")]
+    [InlineData("ip rule add priority 2 table main")]
+    [InlineData($"{Strict}; {Vpn} table 51820; ip rule add not fwmark 51820 table 51820")]
+    [InlineData($"{Vpn}; iptables -A OUTPUT ! -o wg0 -j REJECT")]
+    [InlineData($"ip route delete default; {Vpn}")]
+    [InlineData($"{Strict}; {NoBridge}")]
+    public void A_container_with_its_own_firewall_or_routes_is_reached(string change)
     {
         _kernel.Apply([Here(0)]);
         Shell(0, change);
 
-        Assert.Empty(_kernel.Apply([Here(0)]).Faults);
+        Assert.Empty(_kernel.Apply([Here(0), Here(0, "udp")]).Faults);
 
-        Assert.Matches(obstacle ?? "^$", Attach(0).LinkObstacle ?? "");
+        Assert.Equal(OutsideAddress, AskFromOutside());
+        using Socket server = Serve(_world.Containers[0].Inside, Any(8080), SocketType.Dgram);
+        using Socket caller = Serve(_world.Outside, Any(0), SocketType.Dgram);
+        caller.Connect(HostAddress, 80);
+        caller.Send([1]);
+        EndPoint client = Any(0);
+        server.ReceiveFrom(new byte[1], ref client);
+        server.SendTo(new byte[4000], client);
+        Assert.Equal(4000, caller.Receive(new byte[4000]));
+    }
+
+    [PrivilegedTheory]
+    [InlineData("REDIRECT --to-ports 81")]
+    [InlineData("DNAT --to-destination 10.99.0.2:81")]
+    public void A_containers_own_nat_rules_apply(string target)
+    {
+        _kernel.Apply([Here(0)]);
+        Shell(0, $"{Strict}; ip link set lo up; ip address add 10.99.0.2/32 dev lo");
+        Shell(0, $"iptables -t nat -A PREROUTING -p tcp --dport 8080 -j {target}");
+
+        Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(81), _world.Outside, new(HostAddress, 80)));
+        Meet(_world.Containers[0].Inside, Any(81), _world.Host, new(IPAddress.Loopback, 80));
+    }
+
+    [PrivilegedFact]
+    public void A_container_that_flushes_its_rules_is_still_reached()
+    {
+        _kernel.Apply([Here(0)]);
+        Shell(0, "nft flush ruleset");
+
         Assert.Equal(OutsideAddress, AskFromOutside());
     }
 
@@ -124,6 +160,7 @@ public sealed class IngressKernelTests : IDisposable
     [PrivilegedFact]
     public void An_ingress_link_carries_no_other_connections()
     {
+        Shell(0, NoBridge);
         IngressRoute route = Here(0);
         _kernel.Apply([route]);
         _world.Host.Execute("iptables", "-P", "FORWARD", "ACCEPT");
@@ -141,7 +178,8 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Empty(report.Faults);
         Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
         Assert.Equal(HostAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Host, new(HostAddress, 80)));
-        Meet(_world.Containers[0].Inside, Any(8080), _world.Host, new(IPAddress.Loopback, 80));
+        IPAddress local = Meet(_world.Containers[0].Inside, Any(8080), _world.Host, new(IPAddress.Loopback, 80));
+        Assert.Equal(Ipv4.ToAddress(Subnet.Start + 1), local);
         // Another container on the same bridge, and the very same.
         Meet(_world.Containers[0].Inside, Any(8080), _world.Containers[1].Inside, new(HostAddress, 80));
         Meet(_world.Containers[0].Inside, Any(8080), _world.Containers[0].Inside, new(HostAddress, 80));
@@ -159,6 +197,7 @@ public sealed class IngressKernelTests : IDisposable
         using Socket caller = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetworkV6, SocketType.Stream);
         caller.Connect(new IPEndPoint(IPAddress.Parse("2001:db8::1"), 80));
         using Socket answerer = listener.Accept();
+        Assert.False(LocalUnderlay.IsPrivate(((IPEndPoint)answerer.RemoteEndPoint!).Address));
 
         // Each side ends by itself, as with any connection.
         caller.Send("question"u8);
@@ -308,7 +347,7 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Empty(next.Reconcile([both]).Edits);
         Assert.Equal(2, next.Apply([]).Edits.Count);
         Assert.DoesNotContain("ingress", _world.Host.Execute("nft", "list", "ruleset"), StringComparison.Ordinal);
-        Assert.DoesNotContain("mni", _world.Host.Execute("ip", "link"), StringComparison.Ordinal);
+        Assert.Equal("", _world.Host.Execute("sh", "-c", "ip r s table all proto 109; ip neigh show nud permanent"));
         Assert.Empty(next.Reconcile([]).Edits);
     }
 
@@ -400,8 +439,8 @@ public sealed class IngressKernelTests : IDisposable
     [InlineData("127.0.0.11:80", "true", "does not listen on 8080/tcp, or on any other TCP port")]
     [InlineData("127.0.0.1:8080", "true", "listens on 8080/tcp only at 127.0.0.1, not at 0.0.0.0")]
     [InlineData("0.0.0.0:8080", "iptables -A OUTPUT ! -o wg0 -j REJECT",
-        "has a firewall that blocks its replies on mni0")]
-    [InlineData("0.0.0.0:8080", "iptables -P INPUT DROP", "has a firewall that may block clients")]
+        "has a firewall that blocks its reply to a test packet")]
+    [InlineData("0.0.0.0:8080", "iptables -P INPUT DROP", "has a firewall that drops a test packet")]
     public void An_unserved_port_is_found_without_a_connection_to_the_server(string at, string rule, string? why)
     {
         Shell(0, $"ip link set lo up; {rule}");
