@@ -9,19 +9,21 @@ namespace MeshNet.Linux.Bpf;
 /// The hook that every kernel has: a tc filter on a clsact qdisc. Adding the qdisc stalls a link for about a millisecond and loses packets, so attach the
 /// program before the link is in use.
 /// </summary>
-internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
+internal sealed class ClsactHook(NetlinkSocket socket, uint direction = TC_H_CLSACT_INGRESS) : ILinkHook
 {
     /// <summary>Filters run in priority order. Ours has its own priority, by which it is replaced.</summary>
     private const uint Priority = LinkMark.FilterPriority;
 
     private const uint Handle = 1;
 
+    public ClsactHook Egress => new(socket, TC_H_CLSACT_EGRESS);
+
     public ImmutableArray<BpfProgram> List(int linkIndex)
     {
         NetlinkWriter request = new();
         using (request.Message(RTM_GETTFILTER, 0))
         {
-            request.Structure(new TrafficHeader { LinkIndex = linkIndex, Parent = TC_H_CLSACT_INGRESS });
+            request.Structure(new TrafficHeader { LinkIndex = linkIndex, Parent = direction });
         }
 
         return [.. socket.Dump<AttachedProgram>(request, $"list filters of link {linkIndex}", TryRead).Select(found => BpfProgram.Open(found.Id))];
@@ -64,7 +66,7 @@ internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
         NetlinkWriter request = new();
         using (request.Message(RTM_GETTFILTER, 0))
         {
-            request.Structure(new TrafficHeader { LinkIndex = linkIndex, Parent = TC_H_CLSACT_INGRESS });
+            request.Structure(new TrafficHeader { LinkIndex = linkIndex, Parent = direction });
         }
 
         return socket.Dump(request, $"list filters of link {linkIndex}", (in NetlinkMessage message, out ushort type) => (type = message.Type) == RTM_NEWTFILTER).Count > 0;
@@ -94,8 +96,8 @@ internal sealed class ClsactHook(NetlinkSocket socket) : ILinkHook
         return found is not null;
     }
 
-    private static TrafficHeader Filter(int linkIndex) =>
-        new() { LinkIndex = linkIndex, Handle = Handle, Parent = TC_H_CLSACT_INGRESS, Information = (Priority << 16) | EveryProtocol };
+    private TrafficHeader Filter(int linkIndex) =>
+        new() { LinkIndex = linkIndex, Handle = Handle, Parent = direction, Information = (Priority << 16) | EveryProtocol };
 
     private void EnsureDiscipline(int linkIndex)
     {

@@ -10,6 +10,7 @@ internal static class FilterConstants
 
     public const uint TC_H_CLSACT = 0xffff_fff1;
     public const uint TC_H_CLSACT_INGRESS = 0xffff_fff2;
+    public const uint TC_H_CLSACT_EGRESS = 0xffff_fff3;
 
     public const ushort TCA_KIND = 1;
     public const ushort TCA_OPTIONS = 2;

@@ -39,7 +39,14 @@ public sealed class TransitLinks(OverlayHost host)
                 bool hasIpv6 = plan.CarriesIpv6(peers.Key);
                 settings = settings with { Proxy = false, SourcePorts = s_sourcePorts };
                 PlanDiffer.Apply(Netlink, result, LinkPlan(plan, peers.Key, settings));
-                int link = Netlink.Links.Get(NameOf(peers.Key)).Index;
+                Link device = Netlink.Links.Get(NameOf(peers.Key));
+                MacAddress mac = TransitPlan.MacOf(plan.Address);
+                if (peers.Key && (device.Mac != mac || plan.Peers.Any(peer => !peer.IsTunnelled)))
+                {
+                    WireMac.Ensure(Netlink, device, mac, result);
+                }
+
+                int link = device.Index;
                 (IPAddress Address, TransitPeer Peer)[] hops =
                     [.. peers.Select(peer => (peer.Address, peer)), .. peers.Where(_ => hasIpv6).Select(peer => (TransitPlan.Ipv6Of(peer.Address), peer))];
                 EnsureEntries(link, hops, result);
@@ -108,12 +115,13 @@ public sealed class TransitLinks(OverlayHost host)
             Group = OverlayNames.LinkGroup,
             Namespace = isTunnel ? host.Namespace : null,
         };
+        MacAddress?[] macs = [template.Mac, WireMac.LocalOf(TransitPlan.MacOf(plan.Address))];
         PlannedLink link = new(name)
         {
             // The device's UDP socket stays in the namespace that created it.
             Create = () => (isTunnel ? host.Tunnel.Open().Netlink : Netlink).Links.CreateVxlan(template, settings),
             IsOutdated = present => present.Group == OverlayNames.LinkGroup
-                && (present.Mac != template.Mac || VxlanComparison.Incompatibility(present, settings) is not null),
+                && (!macs.Contains(present.Mac) || VxlanComparison.Incompatibility(present, settings) is not null),
             Mtu = template.Mtu,
             Addresses = [.. addresses.Select(PlannedLink.Alone)],
         };

@@ -14,6 +14,7 @@ public static class TransitObjects
     [
         new(KernelPlace.Host, DeclaredKind.Link, OverlayNames.PlainTransit, "the transit link to hosts on plain paths"),
         new(KernelPlace.Host, DeclaredKind.Link, OverlayNames.TunnelTransit, "the transit link to tunnelled hosts"),
+        new(KernelPlace.Host, DeclaredKind.Ebpf, WireMac.Name, "different MACs on the two transit links"),
         new(
             KernelPlace.Host,
             DeclaredKind.Routing,

@@ -62,7 +62,8 @@ internal static unsafe partial class FastPathReader
             (program[6], program[7]) = ((ulong)IdsMax << 32, (ulong)maps);
             Open(OpenProgram, id, program);
             string name = Encoding.ASCII.GetString(MemoryMarshal.AsBytes(program.AsSpan(8))).TrimEnd('\0');
-            if (!name.StartsWith("mn", StringComparison.Ordinal))
+            // The program of a transit link only translates its MAC.
+            if (!name.StartsWith("mn", StringComparison.Ordinal) || name == "mn_transit")
             {
                 continue;
             }
