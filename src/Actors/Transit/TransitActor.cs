@@ -12,11 +12,13 @@ public sealed class TransitActor : Reconciler<TransitPlan>
     private readonly IngressServices _services = new();
     private readonly ITransitKernel _kernel;
     private TransitState? _published;
+    private IDisposable? _watch;
 
     public TransitActor(ITransitKernel kernel, IActorRef mesh)
         : base(new("transit", TimeSpan.FromSeconds(10)) { FollowsFirewall = true }, mesh)
     {
         _kernel = kernel;
+        ReceiveNewest<SettingChanged>(_ => RestoreSettings());
         Receive<GetTransitState>(_ =>
         {
             if (_published is not null)
@@ -44,7 +46,21 @@ public sealed class TransitActor : Reconciler<TransitPlan>
             ? plan with { HasIpv6 = _kernel.ForwardsIpv6() }
             : null;
 
-    protected override KernelResult Apply(TransitPlan desired) => _kernel.Reconcile(desired);
+    protected override KernelResult Apply(TransitPlan desired)
+    {
+        IActorRef self = Self;
+        KernelResult result = new();
+        result.Try(KernelObject.Setting, Title, () =>
+            _watch ??= _kernel.WatchSettings(() => self.Tell(new SettingChanged(), ActorRefs.NoSender)));
+        result.Add(_kernel.Reconcile(desired));
+        return result;
+    }
+
+    protected override void PostStop()
+    {
+        _watch?.Dispose();
+        base.PostStop();
+    }
 
     protected override KernelResult Remove() => _kernel.Remove();
 
@@ -66,6 +82,15 @@ public sealed class TransitActor : Reconciler<TransitPlan>
         }
     }
 
+    /// <summary>udev gives every new link the host's default sysctls, so this does not count as a repair.</summary>
+    private void RestoreSettings()
+    {
+        if (Applied is { } plan)
+        {
+            Record(_kernel.Reconcile(plan));
+        }
+    }
+
     private bool NeedsAllPeers(MeshView view) => HasIngress(view) || ExitHosts.AnyIn(view);
 
     private bool HasIngress(MeshView view)
@@ -73,6 +98,8 @@ public sealed class TransitActor : Reconciler<TransitPlan>
         _services.Follow(view);
         return !_services.All.IsEmpty;
     }
+
+    private sealed record SettingChanged;
 }
 
 /// <summary>On the event stream after the transit actor's first pass, and after each change.</summary>
@@ -91,4 +118,7 @@ public interface ITransitKernel : IBlockingAdapter
     KernelResult Reconcile(TransitPlan plan);
 
     KernelResult Remove();
+
+    /// <summary>Calls back, from any thread, when a sysctl of a link has changed; null if none can.</summary>
+    IDisposable? WatchSettings(Action changed);
 }

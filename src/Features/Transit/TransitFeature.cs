@@ -23,5 +23,7 @@ public static class TransitFeature
         public KernelResult Reconcile(TransitPlan plan) => links.Ensure(plan, vxlanPort);
 
         public KernelResult Remove() => links.Remove();
+
+        public IDisposable WatchSettings(Action changed) => links.WatchSettings(changed);
     }
 }

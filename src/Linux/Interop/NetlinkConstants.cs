@@ -47,6 +47,7 @@ internal static class NetlinkConstants
     public const ushort RTM_NEWRULE = 32;
     public const ushort RTM_DELRULE = 33;
     public const ushort RTM_GETRULE = 34;
+    public const ushort RTM_NEWNETCONF = 80;
     public const ushort RTM_NEWMDB = 84;
     public const ushort RTM_DELMDB = 85;
     public const ushort RTM_GETMDB = 86;
@@ -58,6 +59,8 @@ internal static class NetlinkConstants
     public const int RTNLGRP_NEIGH = 3;
     public const int RTNLGRP_IPV4_ROUTE = 7;
     public const int RTNLGRP_IPV4_RULE = 8;
+    public const int RTNLGRP_IPV4_NETCONF = 24;
+    public const ushort NETCONFA_IFINDEX = 1;
     public const int RTNLGRP_IPV4_IFADDR = 5;
     public const int RTNLGRP_IPV6_ROUTE = 11;
     public const int RTNLGRP_IPV6_IFADDR = 9;

@@ -30,6 +30,9 @@ public abstract record NetworkEvent
     /// <summary>A link was given an address or lost one.</summary>
     public sealed record AddressChanged : NetworkEvent;
 
+    /// <summary>An IPv4 sysctl of a link, such as rp_filter, has a new value.</summary>
+    public sealed record SettingChanged(int LinkIndex) : NetworkEvent;
+
     /// <summary>The socket overflowed and events were lost: resync everything.</summary>
     public sealed record EventsLost : NetworkEvent;
 }

@@ -74,6 +74,14 @@ public sealed class NetworkMonitor : IDisposable
         return new NetworkMonitor(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)));
     }
 
+    /// <summary>Reports only <see cref="NetworkEvent.SettingChanged"/>.</summary>
+    public static NetworkMonitor OpenForSettings(NetworkNamespace networkNamespace)
+    {
+        using SafeDescriptor descriptor = networkNamespace.Run(NetlinkTransport.OpenDescriptor);
+        NetlinkTransport.SetOption(descriptor, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, RTNLGRP_IPV4_NETCONF);
+        return new NetworkMonitor(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)));
+    }
+
     public void Dispose()
     {
         if (_stop.IsCancellationRequested)
@@ -156,12 +164,29 @@ public sealed class NetworkMonitor : IDisposable
                 case RTM_NEWMDB or RTM_DELMDB when GroupOperations.TryRead(message, out List<MulticastGroup>? groups) && groups.Count > 0:
                     events.Add(new NetworkEvent.GroupsChanged());
                     break;
+                case RTM_NEWNETCONF:
+                    events.Add(new NetworkEvent.SettingChanged(LinkOfSetting(message)));
+                    break;
                 case RTM_DELNEIGH when Removed(message) is { } removed:
                     events.Add(removed);
                     break;
             }
         }
         return events;
+    }
+
+    /// <summary>The message's header is an address family, padded to four bytes.</summary>
+    private static int LinkOfSetting(in NetlinkMessage message)
+    {
+        foreach (NetlinkAttribute attribute in message.AttributesAfter<uint>())
+        {
+            if (attribute.Type == NETCONFA_IFINDEX)
+            {
+                return (int)attribute.AsUInt32();
+            }
+        }
+
+        return 0;
     }
 
     /// <summary>Every container's link has such an address, fe80::…, for its whole lifetime.</summary>

@@ -1,6 +1,7 @@
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.Overlay;
@@ -71,6 +72,25 @@ public sealed class TransitLinks(OverlayHost host)
         return result;
     }
 
+    /// <summary>Calls back, from any thread, when a sysctl of a transit link has changed.</summary>
+    public IDisposable WatchSettings(Action changed)
+    {
+        NetworkMonitor monitor = NetworkMonitor.OpenForSettings(host.Namespace);
+        ListenAsync().ObserveLoop("the monitor of the transit links' settings");
+        return monitor;
+
+        async Task ListenAsync()
+        {
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            {
+                if (happened is not NetworkEvent.SettingChanged setting || IsTransit(setting.LinkIndex))
+                {
+                    changed();
+                }
+            }
+        }
+    }
+
     public KernelResult Remove()
     {
         KernelResult result = new();
@@ -89,6 +109,9 @@ public sealed class TransitLinks(OverlayHost host)
     }
 
     private static string NameOf(bool isTunnel) => isTunnel ? OverlayNames.TunnelTransit : OverlayNames.PlainTransit;
+
+    private bool IsTransit(int index) =>
+        index > 0 && Netlink.Links.Find(index) is { } link && OverlayNames.IsOurs(link, OverlayNames.TransitPrefix);
 
     private bool EnsureTables(string? ipv4, string? ipv6, KernelResult result)
     {

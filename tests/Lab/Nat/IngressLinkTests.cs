@@ -39,6 +39,19 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
         }
     }
 
+    /// <summary>A resync every 10 s could not answer five clients in a row within their 3 s.</summary>
+    [Fact]
+    public async Task A_client_is_answered_after_udev_has_reset_the_transit_links_filter()
+    {
+        using IngressFlows flows = await Serve("news", 8012);
+        for (int reset = 0; reset < 5; reset++)
+        {
+            await Shell(Home, "sysctl -w net.ipv4.conf.mnt1.rp_filter=1");
+
+            Assert.Equal("news", (await Get(8013)).Output);
+        }
+    }
+
     [Fact]
     public async Task A_ban_on_the_containers_host_applies_to_forwarded_clients()
     {

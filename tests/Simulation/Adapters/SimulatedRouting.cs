@@ -12,6 +12,8 @@ internal sealed class SimulatedRouting : IBridgeKernel, ITransitKernel
 
     public bool ForwardsIpv6() => false;
 
+    public IDisposable? WatchSettings(Action changed) => null;
+
     public KernelResult Reconcile(BridgePlan plan)
     {
         Bridges = [.. plan.Own, .. plan.Others.Select(remote => remote.Bridge)];
