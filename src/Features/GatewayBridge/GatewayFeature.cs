@@ -22,7 +22,8 @@ public static class GatewayFeature
         [
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
             FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
-            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops,
+            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops, FirewallProblems.IngressUncovered,
+            FirewallProblems.ConntrackFull,
         ]))
     {
         Question = new("the gateway bridge", parts => parts.Of<GatewayBridgeActor>(), new GetGatewayStatus()),

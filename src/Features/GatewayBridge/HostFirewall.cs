@@ -6,6 +6,7 @@ using MeshNet.Features.Bridges;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
 using static MeshNet.Linux.Firewall.ForwardRules;
 
@@ -82,6 +83,8 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         {
             BlockedIngress =
                 [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ports))],
+            UncoveredIngress = ingress.IsEmpty ? null : FindUncovered(ingress, probes),
+            Conntrack = (ReadConntrack("count"), ReadConntrack("max")),
             HasDockerRules = _docker is null || tables.Contains(DockerTable.Name)
                 || IptablesBackends.InUse(host).Any(DockerChains.HasJumps),
             IsManagedByDocker = dockerd?.IsOn("iptables"),
@@ -90,6 +93,18 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
             IsForwarding = GatewaySwitches.IsForwarding(host.Namespace, "all"),
             NotForwarding = [.. links.Where(link => !GatewaySwitches.IsForwarding(host.Namespace, link))],
         };
+    }
+
+    private long ReadConntrack(string name) =>
+        long.Parse(Sysctl.Read(host.Namespace, $"netfilter/nf_conntrack_{name}") ?? "0", CultureInfo.InvariantCulture);
+
+    private (string, string)? FindUncovered(ImmutableArray<PortRange> ingress, ImmutableArray<ProbedBridge> bridges)
+    {
+        IPNetwork[] subnets = [.. bridges.Select(bridge => bridge.Subnet.ToNetwork())];
+        string? command = IptablesBackends.InUse(host)
+            .Select(one => new IngressCoverage(chain => one.Rules(Filter, chain), subnets).FindRemedy(one.Name))
+            .FirstOrDefault(remedy => remedy is not null);
+        return command is null ? null : (Printable.List([.. ingress.Select(ports => $"{ports}")]), command);
     }
 
     /// <returns>Null if there is no such bridge.</returns>

@@ -72,6 +72,28 @@ public static class FirewallProblems
         Help = "Connections from a host's own containers pass its input chain, which ufw closes by default. Doctor prints the command that allows them.",
     };
 
+    public static readonly ProblemType<(string ports, string command)> IngressUncovered = new(
+        "ingress-bypasses-firewall",
+        Severity.Warning,
+        "rules in DOCKER-USER close published ports by the containers' addresses, but do not cover ingress: {ports}",
+        Remedy.Fix("{command}"))
+    {
+        Delay = RepairTime,
+        Help = "ufw-docker writes such rules. In that chain, ingress connections go to 240.0.0.0/4. The command closes "
+            + "them too; add its rule to your saved rules. To leave ingress open and end this problem, run "
+            + "`iptables -A DOCKER-USER -d 240.0.0.0/4 -j RETURN`.",
+    };
+
+    public static readonly ProblemType<(long count, long limit, long larger)> ConntrackFull = new(
+        "conntrack-nearly-full",
+        Severity.Warning,
+        "the host's conntrack table has {count} of {limit} entries, and drops new connections when it is full",
+        Remedy.Fix("sysctl -w net.netfilter.nf_conntrack_max={larger}"))
+    {
+        Help = "Every connection through a published port, ingress or NAT needs an entry of about 300 bytes. The "
+            + "default limit follows the host's memory. Put the new one into `/etc/sysctl.d` to keep it.",
+    };
+
     public static readonly ProblemType<(string what, string settings)> DockerTableDrops = new(
         "docker-nftables-drops",
         Severity.Critical,

@@ -65,6 +65,35 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
     }
 
     [Fact]
+    public async Task Rules_like_those_of_ufw_docker_are_reported_and_the_remedy_closes_the_port()
+    {
+        using IngressFlows flows = await Serve("chat", 8014);
+        await Shell(Home, "iptables-save >/run/saved");
+        Afterwards(() => Shell(Home, "iptables-restore </run/saved"));
+        await Shell(Home, "iptables -I DOCKER-USER -d 172.16.0.0/12 -m conntrack --ctstate NEW -j REJECT");
+        Assert.Equal("chat", (await Get(8015)).Output);
+
+        string remedy = await Remedy("ingress-bypasses-firewall");
+        Assert.Contains(remedy, (await Nat[Home].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
+        await Shell(Home, remedy);
+
+        (await Get(8015)).Complains("Failed to connect");
+        Assert.Equal("chat", await Shell(Edge, "curl -sS -m 5 127.0.0.1:8015"));
+        Assert.DoesNotContain("cover ingress", (await Nat[Home].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
+    }
+
+    /// <summary>The limit is the whole machine's, so a file stands in for it on this host.</summary>
+    [Fact]
+    public async Task A_nearly_full_conntrack_table_is_reported()
+    {
+        const string Limit = "/proc/sys/net/netfilter/nf_conntrack_max";
+        await Shell(Home, $"echo 2 >/run/limit; mount --bind /run/limit {Limit}");
+        Afterwards(() => Shell(Home, $"umount {Limit}"));
+
+        Assert.Equal("sysctl -w net.netfilter.nf_conntrack_max=8", await Remedy("conntrack-nearly-full"));
+    }
+
+    [Fact]
     public async Task No_container_reaches_a_service_at_a_transit_address()
     {
         using IngressFlows flows = await Serve("admin", 8008, $",8100:80@{Nat[Home].Name}");
@@ -100,6 +129,12 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
     }
 
     private Task<CommandResult> Get(int port) => Nat.Lab.Outside("curl", "-sS", "-m", "3", $"{Nat[Edge].Address}:{port}");
+
+    private Task<string> Remedy(string code)
+    {
+        string query = $"meshnet status --json | jq -r '.ProblemDetails[] | select(.Code == \"{code}\").Remedy'";
+        return Eventually.Prints(code, () => Nat[Home].Exec("sh", "-c", query), text => text != "", NatLab.Timeout);
+    }
 
     private async Task<string> Shell(int host, string script) => (await Nat[host].Exec("sh", "-ec", script)).Output;
 
