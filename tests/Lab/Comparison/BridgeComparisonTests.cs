@@ -23,6 +23,12 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     public Task Every_way_to_attach_behaves_as_the_bridge() => Compare([.. DnsCases.All, .. VirtualIpCases.All, .. new FirewallCases(Lab).All]);
 
     [Fact]
+    public Task Real_programs_answer_through_every_kind_of_port_as_on_the_bridge() => Compare(
+        new ProgramCases(Lab, Node3).All,
+        new("ingress", Node1, s_mesh, s_internalMesh) { Ingress = Node1 },
+        new("forwarded", Node1, s_mesh, s_internalMesh) { Ingress = Node2 });
+
+    [Fact]
     public async Task With_our_gateway_a_running_container_keeps_egress_and_ports_until_it_leaves_its_last_network()
     {
         Container web = new(Node2, "web");
@@ -80,34 +86,43 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
         }
     }
 
-    private async Task Compare(Case[] cases)
+    private async Task Compare(Case[] cases, params Site[] further)
     {
-        Site[] sites =
+        Site[] columns =
         [
             new("bridge", Node1, s_bridge, s_internalBridge),
             new("plugin", Node1, s_mesh, s_internalMesh),
             new("label", Node1, s_mesh, s_internalMesh, IsByLabel: true),
             new("gateway", Node2, s_mesh, s_internalMesh),
+            .. further,
         ];
+        Site[] sites = [.. columns.Select((site, number) => site with { Number = number })];
         try
         {
             await Configure(Node2, $"echo '{OwnGateway}' >>{Settings}");
             await CreateNetworks();
+            await FeaturesInUse.Start(Node1, Node2);
             string[][] outcomes = await Task.WhenAll(sites.Select(site => RunAll(site, cases)));
             string[] differences =
             [
                 .. from row in cases.Index()
                    from site in sites.Index()
                    let outcome = outcomes[site.Index][row.Index]
-                   where outcome != row.Item.OnBridge
-                   select $"{row.Item.Name}: {site.Item.Name} gives '{outcome}', not '{row.Item.OnBridge}'",
+                   let expected = row.Item.ExpectedAt(site.Item)
+                   where outcome != expected
+                   select $"{row.Item.Name}: {site.Item.Name} gives '{outcome}', not '{expected}'",
             ];
             Assert.True(differences.Length == 0, string.Join('\n', differences));
-            Assert.All(await Task.WhenAll(Hosts.Select(host => host.Status())), status => Assert.DoesNotContain("problem:", status, StringComparison.Ordinal));
+
+            // The server that listens at its hostname is rightly reported.
+            string[] statuses = await Task.WhenAll(Hosts.Select(host => host.Status()));
+            Assert.All(statuses, status => Assert.DoesNotMatch(@"problem: (?!ingress port 20.03/tcp does not work)", status));
+            await FeaturesInUse.Stop(Node1, Node2);
             await ClusterOracle.Agrees(Hosts);
         }
         finally
         {
+            await FeaturesInUse.Stop(Node1, Node2);
             await Lab.Clear();
             await Task.WhenAll(new[] { Node1, Node2 }.Select(host =>
                 Lab.RemoveLocalNetworks(host, [s_bridge.Name, s_internalBridge.Name, .. s_localBridges.Select(bridge => bridge.Name)])));

@@ -5,9 +5,6 @@ internal sealed class FirewallCases(DockerLab lab)
 {
     private const string Outside = "203.0.113.10";
 
-    /// <summary>Sites share hosts, so each has its own ports, and its rules match only those.</summary>
-    private static readonly string[] s_sites = ["bridge", "plugin", "label", "gateway"];
-
     public Case[] All =>
     [
         new("a container reaches its own published port at the host's address", "hi", async site => await (await Server(site)).Run(Get(site, Port(site)))),
@@ -29,7 +26,7 @@ internal sealed class FirewallCases(DockerLab lab)
         }),
     ];
 
-    private static int Port(Site site) => 8100 + Array.IndexOf(s_sites, site.Name);
+    private static int Port(Site site) => 8100 + site.Number;
 
     private static int IngressPort(Site site) => Port(site) + 100;
 

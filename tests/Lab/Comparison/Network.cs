@@ -10,6 +10,8 @@ internal sealed record Network(string Name, string Prefix, bool IsMesh)
     /// <summary>The server reads a request here to its end, and answers "done" 75 s later.</summary>
     public const int SlowPort = 7000;
 
+    public bool HasTwoInterfaces => IsMesh;
+
     public string Office => $"{Prefix}.253";
 
     public string Annex => $"{Prefix}.254";

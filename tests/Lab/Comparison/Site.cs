@@ -7,6 +7,20 @@ internal sealed record Site(string Name, LabHost Host, Network Network, Network 
 {
     private readonly HashSet<string> _started = [];
 
+    /// <summary>The column's position. Sites share hosts, so it sets their ports apart.</summary>
+    public int Number { get; init; }
+
+    /// <summary>The host whose ingress ports the clients call; null if they call published ports.</summary>
+    public LabHost? Ingress { get; init; }
+
+    /// <summary>The host that the clients call.</summary>
+    public LabHost Entry => Ingress ?? Host;
+
+    /// <summary>The options of <c>docker run</c> that open ports, such as "53/udp", under their own numbers.</summary>
+    public string[] Publishing(params string[] ports) => Ingress is null
+        ? [.. ports.SelectMany(port => new[] { "-p", $"{port.Split('/')[0]}:{port}" })]
+        : ["--label", $"meshnet.ingress={string.Join(',', ports)}"];
+
     /// <summary>The options of <c>docker run</c> that attach a container to the network and to no other.</summary>
     public string[] On(Network network) => IsByLabel ? ["--network", "none", "--label", $"meshnet.network={network.Name}"] : ["--network", network.Name];
 
