@@ -24,9 +24,6 @@ public sealed record DockerOptions
     /// <summary>The timeout of one request to another actor.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>After a user has removed a network that the mesh keeps, its mirror waits this long, so that the user can create the network again.</summary>
-    public TimeSpan RedefinitionWindow { get; init; } = TimeSpan.FromSeconds(3);
-
     /// <summary>Limit on concurrent network creations and removals in Docker.</summary>
     public int MirrorStepsMax { get; init; } = 8;
 

@@ -135,6 +135,15 @@ public static class DockerProblems
         Help = "This host's Docker had a network that duplicated or conflicted with a network of the mesh. It had no containers, so the daemon removed it.",
     };
 
+    public static readonly ProblemType<(string network, string subnets, string shown)> StaleSubnet = new(
+        "network-subnet-stale",
+        Severity.Notice,
+        "network {network} has the subnet {subnets}, although Docker on this host shows {shown}",
+        Remedy.None)
+    {
+        Help = "Docker chose a subnet before MeshNet knew the network's name. Containers get the right addresses.",
+    };
+
     public static readonly ProblemType<string> RemovalRefused = new(
         "network-removal-refused",
         Severity.Notice,

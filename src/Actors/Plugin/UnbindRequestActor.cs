@@ -6,15 +6,22 @@ namespace MeshNet.Actors.Plugin;
 /// <summary>
 /// Handles one NetworkDriver.DeleteNetwork. It first reports the local containers' network references, because Docker's events may lag, and waits briefly for other hosts
 /// to withdraw stale ones. dockerd only logs a plugin's refusal, removes the network anyway and reports success, so a refusal is also published as a notice.
+/// The reply waits until the next command can rely on the outcome: other hosts know of a removal, and a pruned network
+/// that the mesh keeps is back (ADR 31).
 /// </summary>
 internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller)
     : RequestActor(timeout)
 {
     /// <summary>Limit on waits for other hosts; a container's removal reaches all of them within milliseconds.</summary>
     private const int WaitsMax = 10;
+
+    /// <summary>Limit on waits for a pruned network's return, well within the timeout of a plugin call.</summary>
+    private const int ReturnWaitsMax = 60;
     private const string AgainTimer = "again";
 
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(50);
+
+    private NetworkId? _open;
 
     protected override void Begin()
     {
@@ -35,20 +42,78 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private void Report(Listed listed, MeshView view)
     {
         ReportNetworkUses report = new(new NetworkReferences(listed.Networks, view).Uses(listed.Containers));
-        Ask<Acknowledged>(mesh, report, _ => WaitForOthers(WaitsMax), _ => Unbind());
+        NetworkId bound = view.Bindings.GetValueOrDefault(unbind.EngineNetworkId);
+        if (view.Networks.GetValueOrDefault(bound) is { Closing: false } open
+            && view.Bindings.Values.Count(id => id == open.Id) == 1)
+        {
+            _open = open.Id;
+        }
+
+        // Of several hosts that remove the network at once, the last thus sees that none uses it.
+        Ask<Acknowledged>(mesh, report, _ => Exchange(() => WaitForOthers(WaitsMax)), _ => Unbind());
+    }
+
+    private void Exchange(Action then)
+    {
+        if (_open is null)
+        {
+            then();
+        }
+        else
+        {
+            Ask<Acknowledged>(mesh, new AwaitPeers(), _ => then(), _ => then());
+        }
     }
 
     private void WaitForOthers(int left) => Ask<MeshView>(mesh, GetMeshView.Instance, view =>
     {
         if (left == 0 || !IsOnlyReferredToElsewhere(view))
         {
+            FindCause(view);
+            return;
+        }
+
+        Pause(() => WaitForOthers(left - 1));
+    });
+
+    private void FindCause(MeshView view)
+    {
+        if (_open is not { } id
+            || view.Networks.GetValueOrDefault(id) is null or { Endpoints.IsEmpty: true, Uses.IsEmpty: true })
+        {
             Unbind();
             return;
         }
 
+        engine.IsPruningAsync(CancellationToken.None).PipeTo(NextReply);
+        Await<bool>("the engine", Unbind, _ => Unbind());
+    }
+
+    private void AwaitReturn(string refusal, int left)
+    {
+        if (left == 0)
+        {
+            Fail(refusal);
+            return;
+        }
+
+        Pause(() => Ask<MeshView>(mesh, GetMeshView.Instance, view =>
+        {
+            ListAsync().PipeTo(NextReply);
+            Await<Listed>(
+                "the engine", listed => AwaitReturn(refusal, IsBack(listed, view) ? 0 : left - 1), _ => Fail(refusal));
+        }));
+    }
+
+    private bool IsBack(Listed listed, MeshView view) =>
+        listed.Networks.Any(network => view.Bindings.GetValueOrDefault(network.Id) == _open)
+        && !listed.Containers.SelectMany(one => one.References).Any(one => one.NetworkId == unbind.EngineNetworkId);
+
+    private void Pause(Action then)
+    {
         Timers.StartSingleTimer(AgainTimer, new Again(), Wait);
-        Await<Again>("the clock", _ => WaitForOthers(left - 1));
-    });
+        Await<Again>("the clock", _ => then());
+    }
 
     private bool IsOnlyReferredToElsewhere(MeshView view) =>
         view.Bindings.TryGetValue(unbind.EngineNetworkId, out NetworkId id)
@@ -57,7 +122,11 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         && !network.Uses.IsEmpty
         && !network.Uses.ContainsKey(view.Self);
 
-    private void Unbind() => Ask<Acknowledged>(mesh, unbind, End);
+    private void Unbind(bool isPrune = false) => Ask<Acknowledged>(
+        mesh,
+        unbind with { IsPrune = isPrune },
+        done => Exchange(() => End(done)),
+        refusal => AwaitReturn(refusal, isPrune ? ReturnWaitsMax : 0));
 
     private void End(object answer)
     {

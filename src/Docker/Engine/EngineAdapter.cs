@@ -78,6 +78,25 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     public Task<string> CreateNetworkAsync(NetworksCreateParameters network, CancellationToken cancellationToken) => Call(async () =>
         NotNull(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
 
+    /// <summary>
+    /// dockerd refuses a second prune before it reads the filters. These are invalid, and would match no network
+    /// either, so nothing is ever removed.
+    /// </summary>
+    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Call(async () =>
+    {
+        Dictionary<string, IDictionary<string, bool>> filters = Filter("label", "meshnet.none=1", "meshnet.none=2");
+        filters["meshnet-probe"] = filters["label"];
+        try
+        {
+            await engine.Networks.PruneNetworksAsync(new() { Filters = filters }, cancellationToken);
+            return false;
+        }
+        catch (DockerApiException refusal)
+        {
+            return refusal.StatusCode == HttpStatusCode.Conflict;
+        }
+    });
+
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => Do(async () =>
     {
         try

@@ -115,7 +115,7 @@ public sealed partial class PluginHandler
 
         AddressGranted granted = await calls.AskAsync<AddressGranted>(
             new RequestAddress(offsets, wanted is null ? null : offset, ForGateway: false) { Name = request.EndpointName ?? "" }, cancellationToken);
-        return subnet.Counterpart(granted.Address, granted.Subnet);
+        return (granted.Ipv6 ?? subnet).Counterpart(granted.Address, granted.Subnet);
     }
 
     /// <summary>The pool of host offsets for an IPv6-only network's subnet; null if each IPv6 address is derived from an IPv4 address.</summary>

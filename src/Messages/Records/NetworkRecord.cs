@@ -180,8 +180,11 @@ public enum NetworkTraits : ulong
     /// <summary>Its packets cross the underlay only through WireGuard.</summary>
     Encrypted = 8,
 
-    /// <summary>The subnet was left to the mesh to choose. Only a draft has this trait; it is never published.</summary>
+    /// <summary>The subnet was left to the mesh to choose. Published since 0.5.0.</summary>
     AnySubnet = 16,
+
+    /// <summary>The same for the IPv6 subnet.</summary>
+    AnyIpv6Subnet = 32,
 }
 
 /// <summary>A node's statement that a network is being deleted (R13).</summary>

@@ -36,6 +36,9 @@ public sealed record AddressGranted(uint Address, Block Subnet)
 {
     /// <summary>It is for a container on another driver's network, which may hold machines unknown to MeshNet.</summary>
     public bool IsIpamOnly { get; init; }
+
+    /// <summary>The network's IPv6 subnet, which may not be the one that Docker shows.</summary>
+    public Ipv6Subnet? Ipv6 { get; init; }
 }
 
 /// <summary>IpamDriver.RequestAddress for IPv6, after that for IPv4. Answer: <see cref="Ipv6AddressGranted"/>.</summary>

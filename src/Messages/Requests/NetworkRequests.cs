@@ -62,8 +62,8 @@ public sealed record BindNetwork(
 }
 
 /// <summary>
-/// The name of a bound network and other details that Docker hides from drivers, read from the engine after it was created. From here on it is replicated.
-/// Answer: <see cref="NetworkBound"/>; <see cref="Refused"/> when another network of the mesh has the name.
+/// The name of a bound network and other details that Docker hides from drivers, read from the engine after it was created. It is published, or bound to
+/// the mesh's network of that name. Answer: <see cref="NetworkBound"/>.
 /// </summary>
 public sealed record NameNetwork(
     string EngineNetworkId,
@@ -73,7 +73,7 @@ public sealed record NameNetwork(
 
 public sealed record NetworkBound(NetworkId Network)
 {
-    /// <summary>Why the network is not published yet, if it redefines one that other hosts still use. Send <see cref="NameNetwork"/> again once that one is gone.</summary>
+    /// <summary>Why the network is not published yet, if it redefines one that other hosts still use.</summary>
     public string? Conflict { get; init; }
 }
 
@@ -88,7 +88,23 @@ public sealed record ExpectMirror(NetworkId Network) : IMeshRequest;
 /// A network of this engine that is the same as one of the mesh but not bound to it: its binding is lost, or a user made it here while
 /// another host made it too. Answer: <see cref="NetworkBound"/>.
 /// </summary>
-public sealed record AdoptNetwork(string EngineNetworkId, NetworkId Network) : IMeshRequest;
+public sealed record AdoptNetwork(string EngineNetworkId, NetworkId Network) : IMeshRequest
+{
+    /// <summary>Takes this request's place if a user made the network, so that all of it is compared.</summary>
+    public NameNetwork? Named { get; init; }
+}
+
+/// <summary>
+/// The daemon is about to remove an engine network whose mesh network has ended. It must not pass to a successor
+/// meanwhile, which that removal would close. Answer: <see cref="Acknowledged"/>; refused if it has passed already.
+/// </summary>
+public sealed record RetireNetwork(string EngineNetworkId) : IMeshRequest;
+
+/// <summary>
+/// Waits, for a bounded time, until this host and each live one have the other's records.
+/// Answer: <see cref="Acknowledged"/>.
+/// </summary>
+public sealed record AwaitPeers : IMeshRequest;
 
 /// <summary>
 /// The engine has a network of another driver whose addresses come from us: from here on its subnet is one space in the whole mesh.
@@ -108,7 +124,11 @@ public sealed record AdoptIpamOnlyNetwork(
 /// with their names, while other hosts have endpoints on it: the binding is then dropped and the network mirrored again (R14).
 /// An unknown id changes nothing. Answer: <see cref="Acknowledged"/>.
 /// </summary>
-public sealed record UnbindNetwork(string EngineNetworkId) : IMeshRequest;
+public sealed record UnbindNetwork(string EngineNetworkId) : IMeshRequest
+{
+    /// <summary>No creation follows a prune, so a network that the mesh keeps is mirrored again at once.</summary>
+    public bool IsPrune { get; init; }
+}
 
 /// <summary>Deletes a network of the mesh by name; refused, with their names, while it has endpoints. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record CloseNetwork(string Name) : IMeshRequest;

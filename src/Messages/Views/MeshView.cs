@@ -25,6 +25,9 @@ public sealed record MeshView(
     /// </summary>
     public bool KeepsUnknown => !IsSynced && !HasUnsyncedLockout;
 
+    /// <summary>Networks that a user has just removed from this engine, and may be about to create again.</summary>
+    public ImmutableSortedSet<NetworkId> Withheld { get; init; } = [];
+
     /// <summary>The subnets that are already in use on a host, by host.</summary>
     public ImmutableSortedDictionary<NodeId, HostSubnetsRecord> Taken { get; init; } =
         ImmutableSortedDictionary<NodeId, HostSubnetsRecord>.Empty;

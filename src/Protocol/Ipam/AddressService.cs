@@ -4,7 +4,8 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>Single addresses for this host's containers, out of blocks that this host owns.</summary>
-public sealed class AddressService(MeshContext context, PoolService pools, NetworkService networks)
+public sealed class AddressService(
+    MeshContext context, PoolService pools, NetworkService networks, NetworkBindings bindings)
 {
     private readonly FirstAddresses _firsts = new(context);
     private readonly Exhaustion _exhaustion = new(context);
@@ -12,7 +13,8 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
     /// <summary>At start, when all networks are loaded.</summary>
     public void Load() => _firsts.Load();
 
-    public void Request(long request, RequestAddress asked)
+    /// <param name="again">Repeats the request, if its network has ended while it waited for other hosts.</param>
+    public void Request(long request, RequestAddress asked, Action again)
     {
         NetworkId id = PoolName.TryParse(asked.PoolId, out PoolName name) ? Resolve(name) : default;
         if (id == default || OpenAllocator(id) is not { } allocator)
@@ -30,14 +32,30 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
         }
         else
         {
+            bool wasOpen = IsOpen(id);
+            if (wasOpen && bindings.OfPool(asked.PoolId) is { } binding && bindings.TakeFirstUse(binding))
+            {
+                networks.Uses.Claim(id);
+                _firsts.Forget(id);
+            }
+
             Reserve(id, allocator, asked.Address, new(asked.Container, ByLabel: false), (address, reason) =>
             {
                 if (address is { } found)
                 {
-                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(allocator, found)) { IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true });
+                    context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(allocator, found))
+                    {
+                        IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true,
+                        Ipv6 = context.Table.Network(id)?.Record.Ipv6,
+                    });
+                }
+                else if (wasOpen && !IsOpen(id))
+                {
+                    again();
                 }
                 else
                 {
+                    networks.Uses.EndClaim(id);
                     context.Outbox.Refuse(request, reason, RefusalCode.AddressUnavailable);
                 }
             });
@@ -81,15 +99,21 @@ public sealed class AddressService(MeshContext context, PoolService pools, Netwo
             && (state.Phase == AddressPhase.Reserved || context.Settings.Sabotage == Sabotage.ReleaseBoundAddresses))
         {
             allocator.Hold(asked.Address, context.Now);
+            networks.Uses.EndClaim(Resolve(name));
         }
 
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
     /// <summary>
-    /// The network that a pool's addresses come from: the one that it was created for or, if the engine's network was rebound, the one that has its subnet now.
+    /// The network that a pool's addresses come from: that of its engine network or, without a binding, the one with its id or subnet.
     /// </summary>
-    private NetworkId Resolve(PoolName name) =>
+    private NetworkId Resolve(PoolName name) => bindings.OfPool(name.ToString())?.Network ?? ResolveUnbound(name);
+
+    private bool IsOpen(NetworkId id) =>
+        context.Table.Network(id) is { Closing: false, NameLoses: false, IsIpamOnly: false };
+
+    private NetworkId ResolveUnbound(PoolName name) =>
         context.Table.Network(name.Network) is not null || context.Allocators.Find(name.Network) is not null || name.Subnet is not { } subnet
             ? name.Network
             : context.Table.Networks.FirstOrDefault(other => other is { Closing: false, NameLoses: false } && other.Record.Ipv4Subnets.All.Contains(subnet))?.Id

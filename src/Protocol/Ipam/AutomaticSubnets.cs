@@ -11,7 +11,7 @@ internal sealed class AutomaticSubnets(MeshContext context, Func<Block, SubnetOb
 
     /// <summary>
     /// For meshes in which a host's routes take the default pool, as a corporate VPN's often do: the part of 172.16.0.0/12 that Docker leaves alone, then the
-    /// benchmarking range (RFC 2544), which the internet does not route. They have no owners, so they are treated like explicit subnets (R16, R17).
+    /// benchmarking range (RFC 2544), which the internet does not route. They have no owners, so they are treated like explicit subnets (R16).
     /// </summary>
     private static readonly ImmutableArray<Block> s_fallbacks = [new(0xAC100000, 16), new(0xC6120000, 15)];
 

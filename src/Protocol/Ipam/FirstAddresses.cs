@@ -2,7 +2,8 @@ namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
 /// Delays this host's first allocation in a new network until all live members hold the network's record (R16). If two connected hosts create the same name at once,
-/// one network thus loses before either has allocated, and is simply dropped.
+/// one network thus loses before either has allocated, and is simply dropped. They also get this host's use of
+/// the network, so each has either closed it before, which this host then knows, or no longer can.
 /// </summary>
 internal sealed class FirstAddresses(MeshContext context)
 {
@@ -19,6 +20,9 @@ internal sealed class FirstAddresses(MeshContext context)
             _known.Add(network.Id);
         }
     }
+
+    /// <summary>The network is new in this engine, so its next address waits again.</summary>
+    public void Forget(NetworkId id) => _known.Remove(id);
 
     /// <summary>True if the caller must wait; <paramref name="goOn"/> is called afterwards.</summary>
     public bool Wait(NetworkId id, Action goOn)
@@ -42,7 +46,26 @@ internal sealed class FirstAddresses(MeshContext context)
         }
 
         _waiting[id] = [goOn];
-        context.Acknowledgements.Await(network.Creator, entry.Version, context.Now, () => GoOn(id));
+        SortedDictionary<NodeId, LogVersion> awaited = new() { [network.Creator] = entry.Version };
+        if (context.Journal.Log.Entry(RecordKey.NetworkUse(id)) is { } use)
+        {
+            awaited[context.Self] = network.Creator == context.Self && entry.Version >= use.Version
+                ? entry.Version
+                : use.Version;
+        }
+
+        int left = awaited.Count;
+        foreach ((NodeId owner, LogVersion version) in awaited)
+        {
+            context.Acknowledgements.Await(owner, version, context.Now, () =>
+            {
+                if (--left == 0)
+                {
+                    GoOn(id);
+                }
+            });
+        }
+
         return true;
     }
 

@@ -24,6 +24,10 @@ public sealed class IpamOnlyNetworks(MeshContext context, PoolService pools, Net
         {
             Hold(request, asked, ipamOnlyNetwork.Id, ipamOnlyNetwork.Record with { Range = asked.Range });
         }
+        else if (subnets.Overlap(asked.Subnet) is { } overlap)
+        {
+            context.Outbox.Refuse(request, overlap, RefusalCode.SubnetUnavailable);
+        }
         else if (pools.FindBySubnet(asked.Subnet) is { } pool)
         {
             Found(request, asked, pool);

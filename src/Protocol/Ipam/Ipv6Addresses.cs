@@ -5,7 +5,7 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>IPv6 addresses for this host's containers: each is derived from the container's IPv4 address on the same network.</summary>
-public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
+public sealed class Ipv6Addresses(MeshContext context, NetworkBindings bindings)
 {
     /// <summary>
     /// IpamDriver.RequestAddress for IPv6. dockerd creates a network's endpoints one at a time and requests IPv4 first, so this address pairs with the last
@@ -13,7 +13,9 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
     /// </summary>
     public void Request(long request, RequestIpv6Address asked)
     {
-        NetworkView? network = context.Table.Networks.FirstOrDefault(found => found.Record.Ipv6 == asked.Subnet && networks.IsBound(found.Id));
+        NetworkView? network = bindings.All.Where(bound => bindings.DefinitionOf(bound)?.Ipv6 == asked.Subnet)
+            .Select(bound => context.Table.Network(bound.Network)).OfType<NetworkView>()
+            .OrderBy(found => LastReserved(found.Id) is null).FirstOrDefault();
         if (network is null && asked.Address is { } auxiliary)
         {
             // Docker requests a network's auxiliary addresses before it creates the network, which is then refused.
@@ -41,9 +43,8 @@ public sealed class Ipv6Addresses(MeshContext context, NetworkService networks)
     /// <summary>Returns the pool of an IPv6-only network. While the network waits for its name, so do allocations from it.</summary>
     public void FindOffsetPool(long request, GetIpv6OffsetPool asked)
     {
-        NetworkRecord? Carrying(NetworkBinding binding) => binding.Draft ?? context.Table.Network(binding.Network)?.Record;
-        NetworkBinding? alone = networks.Bound.FirstOrDefault(bound => Carrying(bound) is { HasIpv4: false } record && record.Ipv6 == asked.Subnet);
-        context.Outbox.Reply(request, new Ipv6OffsetPool(alone is null ? "" : new PoolName(alone.Network, asked.Subnet.Offsets).ToString()));
+        NetworkBinding? alone = bindings.All.FirstOrDefault(bound => bindings.DefinitionOf(bound) is { HasIpv4: false } record && record.Ipv6 == asked.Subnet);
+        context.Outbox.Reply(request, new Ipv6OffsetPool(alone is null ? "" : new PoolName(alone.Pool, asked.Subnet.Offsets).ToString()));
     }
 
     /// <summary>The error and remedy if an IPv6 address does not pair with an IPv4 address; null if it does.</summary>

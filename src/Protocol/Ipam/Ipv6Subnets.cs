@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Networks;
+
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>Chooses and validates networks' IPv6 subnets. They need no ownership: each address is paired with an IPv4 address, which has an owner.</summary>
@@ -20,10 +22,22 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <summary>What containers can have: global unicast and unique local addresses.</summary>
     private static readonly ImmutableArray<Ipv6Subnet> s_usable = [new((UInt128)1 << 125, 3), new((UInt128)0xfc << 120, 7)];
 
-    /// <summary>IpamDriver.RequestPool for IPv6. Stateless: the subnet is passed again when the network is bound.</summary>
-    public void Request(long request, RequestPool asked)
+    /// <summary>The latest automatic subnets. Docker passes one back as if the user had chosen it.</summary>
+    private readonly List<Ipv6Subnet> _automatic = [];
+
+    /// <summary>Whether a new network's subnet is automatic, as its trait.</summary>
+    public NetworkTraits TakeTraits(Ipv6Subnet? subnet) =>
+        _automatic.RemoveAll(one => one == subnet) > 0 ? NetworkTraits.AnyIpv6Subnet : NetworkTraits.None;
+
+    /// <summary>IpamDriver.RequestPool for IPv6. The subnet is passed again when the network is bound.</summary>
+    /// <param name="likely">The subnet of the network that is probably being created again.</param>
+    public void Request(long request, RequestPool asked, Ipv6Subnet? likely)
     {
-        if (Choose(asked.Pool, out Ipv6Subnet subnet) is { } reason)
+        if (asked.Pool.Length == 0 && likely is { PrefixLength: AutomaticPrefix } former)
+        {
+            context.Outbox.Reply(request, new Ipv6PoolGranted(NoteAutomatic(former)));
+        }
+        else if (Choose(asked.Pool, out Ipv6Subnet subnet) is { } reason)
         {
             context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
         }
@@ -39,7 +53,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <param name="gateway">The IPv6 gateway that Docker shows; null where there is none.</param>
     /// <param name="mtu">The requested MTU in bytes; 0 derives it from the underlay.</param>
     /// <returns>Null, or why there is none, as a sentence.</returns>
-    public string? Find(string? wanted, ProvisionalPool pool, IPAddress? gateway, int mtu, out Ipv6Subnet? subnet)
+    public string? Find(string? wanted, ProvisionalPool pool, IPAddress? gateway, int mtu, out Ipv6Subnet? subnet, WithheldMirrors? withheld = null)
     {
         subnet = null;
         if (wanted is null)
@@ -47,7 +61,7 @@ public sealed class Ipv6Subnets(MeshContext context)
             return null;
         }
 
-        if ((Choose(wanted, out Ipv6Subnet chosen) ?? Error(chosen, pool, mtu)) is { } reason)
+        if ((Choose(wanted, out Ipv6Subnet chosen) ?? Error(chosen, pool, mtu) ?? Overlap(chosen, withheld)) is { } reason)
         {
             return reason;
         }
@@ -82,7 +96,7 @@ public sealed class Ipv6Subnets(MeshContext context)
     {
         if (wanted.Length == 0)
         {
-            subnet = Draw(AutomaticPrefix);
+            subnet = NoteAutomatic(Draw(AutomaticPrefix));
             return null;
         }
 
@@ -94,7 +108,7 @@ public sealed class Ipv6Subnets(MeshContext context)
         // Docker's way to ask for an automatic subnet of a given size: ::/64.
         if (subnet.Start == UInt128.Zero && subnet.PrefixLength > s_uniqueLocal.PrefixLength)
         {
-            subnet = Draw(subnet.PrefixLength);
+            subnet = NoteAutomatic(Draw(subnet.PrefixLength));
             return null;
         }
 
@@ -104,8 +118,16 @@ public sealed class Ipv6Subnets(MeshContext context)
             : $"subnet {subnet} cannot be used for containers: choose one in fd00::/8, or leave it out";
     }
 
+    private Ipv6Subnet NoteAutomatic(Ipv6Subnet subnet)
+    {
+        const int CreationsMax = 256;
+        _automatic.Add(subnet);
+        _automatic.RemoveRange(0, Math.Max(0, _automatic.Count - CreationsMax));
+        return subnet;
+    }
+
     /// <summary>A subnet at random that overlaps nothing; the last one drawn, if all did.</summary>
-    private Ipv6Subnet Draw(byte prefix)
+    public Ipv6Subnet Draw(byte prefix)
     {
         Ipv6Subnet subnet = default;
         for (int draw = 0; draw < DrawsMax; draw++)
@@ -121,7 +143,7 @@ public sealed class Ipv6Subnets(MeshContext context)
         return subnet;
     }
 
-    private string? Error(Ipv6Subnet subnet, ProvisionalPool pool, int mtu)
+    private static string? Error(Ipv6Subnet subnet, ProvisionalPool pool, int mtu)
     {
         if (UInt128.One << Math.Min(64, 128 - subnet.PrefixLength) < pool.Subnets.OffsetCount)
         {
@@ -134,11 +156,12 @@ public sealed class Ipv6Subnets(MeshContext context)
             return $"IPv6 needs an MTU of at least {MtuMin} bytes, not {mtu}: leave out --ipv6, or choose another -o mtu";
         }
 
-        return Overlap(subnet);
+        return null;
     }
 
     /// <summary>Describes the mesh network or host subnet that overlaps this one, if any.</summary>
-    private string? Overlap(Ipv6Subnet subnet)
+    /// <param name="withheld">Given while the network's name is unknown.</param>
+    public string? Overlap(Ipv6Subnet subnet, WithheldMirrors? withheld = null)
     {
         foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
         {
@@ -156,7 +179,8 @@ public sealed class Ipv6Subnets(MeshContext context)
             }
         }
 
-        return context.Table.Overlapping(subnet).FirstOrDefault(other => !other.Closing) is { } rival
+        return context.Table.Overlapping(subnet).FirstOrDefault(
+            other => !other.Closing && withheld?.MayBeRecreated(other, subnet.ToNetwork()) != true) is { } rival
             ? $"subnet {subnet} overlaps {rival.Record.Ipv6} of network {rival.Record.Name}: choose another --subnet"
             : null;
     }

@@ -4,7 +4,9 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>Docker's pools: provisional until a network binds them, and harmless to release (R14, R15).</summary>
-public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors)
+public sealed class PoolService(
+    MeshContext context, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, NetworkBindings bindings,
+    WithheldMirrors withheld)
 {
     private readonly SortedDictionary<NetworkId, (ProvisionalPool Pool, TimeSpan MadeAt)> _pools = [];
 
@@ -35,7 +37,9 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
 
         if (asked.V6)
         {
-            ipv6.Request(request, asked);
+            NetworkView? likely = withheld.Missing.FirstOrDefault(
+                one => !one.Record.HasIpv4 || FindBySubnet(one.Record.Subnet) is not null);
+            ipv6.Request(request, asked, likely?.Record.Ipv6);
             return;
         }
 
@@ -45,14 +49,7 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return;
         }
 
-        if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Removed.FirstOrDefault(removed => removed.Record.Overlaps(wanted)) is { } former
-            && NetworkDifferences.OfPool(former.Record, wanted, range) is [_, ..] differences)
-        {
-            context.Outbox.Refuse(request, NetworkUsers.RefusalToRedefine(context, former, differences), RefusalCode.DefinitionDiffers);
-            return;
-        }
-
-        if (wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
+        if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
         {
             Grant(request, mirrored.Id, wanted, mirrored.Record.Parts.First(part => part.Subnet == wanted).Gateway);
             return;
@@ -64,7 +61,10 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             return;
         }
 
-        Make(asked.Pool, (pool, reason) =>
+        byte? size = asked.Pool.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(asked.Pool);
+        Make(LikelySubnet(size) ?? asked.Pool, Made, isUnnamed: true);
+
+        void Made(ProvisionalPool? pool, string reason)
         {
             if (pool is null)
             {
@@ -73,11 +73,29 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             else
             {
                 Limit(pool, range);
-                _pools[pool.Id] = (Find(pool.Id)! with { IsAutomatic = asked.Pool.Length == 0 }, context.Now);
+                _pools[pool.Id] = (Find(pool.Id)! with { IsAutomatic = size is not null }, context.Now);
                 Grant(request, pool.Id, pool.Subnet, pool.Gateway);
             }
-        });
+        }
     }
+
+    /// <summary>Whether Docker is creating a network whose name is not known yet.</summary>
+    public bool IsCreating => _pools.Count > 0 || bindings.Drafts.Any(binding => binding.Draft!.Name.Length == 0);
+
+    private IEnumerable<Block> Unpublished => _pools.Values.SelectMany(made => made.Pool.Subnets.All)
+        .Concat(bindings.Drafts.SelectMany(binding => binding.Draft!.Ipv4Subnets.All));
+
+    /// <summary>
+    /// A creation straight after a refused removal most likely has that network's name, and Docker then shows the
+    /// right subnet. After a wrong guess, the network gets another subnet along with its name.
+    /// </summary>
+    private string? LikelySubnet(byte? size) => (
+        from network in withheld.Missing
+        let subnet = network.Record.Subnet
+        where network.Record.HasIpv4 && subnet.PrefixLength == size && !Unpublished.Any(subnet.Overlaps)
+        where network.Record.Traits.HasFlag(NetworkTraits.AnySubnet)
+        where (subnets.Error(subnet) ?? subnets.Overlap(subnet, withheld)) is null
+        select subnet.ToString()).FirstOrDefault();
 
     /// <summary>Parses <c>--ip-range</c>: the part of a subnet that dynamic addresses come from.</summary>
     /// <param name="text">CIDR notation, or empty for all of it.</param>
@@ -120,10 +138,11 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
     }
 
     /// <summary>Creates a pool with a random id, which becomes its network's. This host initially owns all its addresses.</summary>
-    public void Make(string subnetText, Action<ProvisionalPool?, string> done)
+    /// <param name="isUnnamed">It may turn out to be for a network that the mesh has.</param>
+    public void Make(string subnetText, Action<ProvisionalPool?, string> done, bool isUnnamed = false)
     {
         if (Block.TryParse(subnetText, out Block wanted) && wanted.Start != 0
-            && _pools.Values.SelectMany(made => made.Pool.Subnets.All).Where(wanted.Overlaps).ToArray() is [var other, ..])
+            && Unpublished.Where(wanted.Overlaps).ToArray() is [var other, ..])
         {
             done(null, $"subnet {wanted} overlaps {other}, for which this host is creating a network right now");
             return;
@@ -138,7 +157,8 @@ public sealed class PoolService(MeshContext context, Subnets subnets, Ipv6Subnet
             }
 
             done(Found(block, block.Start + 1), "");
-        });
+        },
+        isUnnamed ? withheld : null);
     }
 
     /// <summary>Creates one pool from several subnets, sorted by address.</summary>

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Ownership;
 
 namespace MeshNet.Protocol.Ipam;
@@ -26,8 +27,12 @@ public sealed class Subnets(MeshContext context)
     /// <returns>The prefix length; null for any other text.</returns>
     public static byte? SizeAlone(string text) => Block.TryParse(text, out Block subnet) && subnet.Start == 0 ? subnet.PrefixLength : null;
 
-    /// <summary>Finds a subnet, owned where it must be (R17), and calls <paramref name="done"/> with it or with a reason.</summary>
-    public void Obtain(string wanted, Action<Block?, string> done)
+    /// <summary>
+    /// Finds a subnet, and calls <paramref name="done"/> with it or with a reason. A fixed one needs no other host,
+    /// even in the automatic pool: a conflict over it is decided like one over a name (R16).
+    /// </summary>
+    /// <param name="withheld">Given while the network's name is unknown.</param>
+    public void Obtain(string wanted, Action<Block?, string> done, WithheldMirrors? withheld = null)
     {
         if ((wanted.Length == 0 ? context.Settings.AutomaticPrefix : SizeAlone(wanted)) is { } prefix and >= PrefixMin and <= PrefixMax)
         {
@@ -35,30 +40,14 @@ public sealed class Subnets(MeshContext context)
             return;
         }
 
-        if (Check(wanted, out Block subnet) is { } reason)
+        if ((Check(wanted, out Block subnet) ?? Overlap(subnet, withheld)) is { } reason)
         {
             done(null, reason);
             return;
         }
 
-        if (!context.Settings.AutomaticPool.Contains(subnet))
-        {
-            done(subnet, "");
-            return;
-        }
-
-        context.Requester.Acquire(SpaceId.AutomaticPool, subnet, subnet.PrefixLength, context.Now, refusal =>
-        {
-            if (refusal is null)
-            {
-                Pool.Use(subnet);
-                done(subnet, "");
-            }
-            else
-            {
-                done(null, $"subnet {subnet} is in the automatic pool {context.Settings.AutomaticPool} and not available: {refusal}");
-            }
-        });
+        Load(new(subnet, []));
+        done(subnet, "");
     }
 
     /// <summary>
@@ -130,7 +119,7 @@ public sealed class Subnets(MeshContext context)
         return null;
     }
 
-    private string? Check(string text, out Block subnet)
+    private static string? Check(string text, out Block subnet)
     {
         if (!Block.TryParse(text, out subnet))
         {
@@ -142,7 +131,7 @@ public sealed class Subnets(MeshContext context)
             return $"subnet {subnet} has an unusable size: choose /{PrefixMin} to /{PrefixMax}";
         }
 
-        return Special(subnet) ?? Overlap(subnet);
+        return Special(subnet);
     }
 
     private static string? Special(Block subnet)
@@ -158,7 +147,8 @@ public sealed class Subnets(MeshContext context)
         return null;
     }
 
-    private string? Overlap(Block subnet) => context.Table.OpenOverlapping(subnet) is { } network
+    public string? Overlap(Block subnet, WithheldMirrors? withheld = null) => context.Table.Overlapping(subnet)
+        .FirstOrDefault(other => !other.Closing && withheld?.MayBeRecreated(other, subnet.ToNetwork()) != true) is { } network
         ? $"subnet {subnet} overlaps {network.Title}, created on {context.Table.NameOf(network.Creator)}: choose another --subnet, or remove that one"
         : null;
 }

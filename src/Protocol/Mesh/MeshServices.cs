@@ -18,15 +18,17 @@ internal sealed class MeshServices
     {
         Subnets = new Subnets(context);
         Bridges = new BridgeService(context);
-        Mirrors = new ExpectedMirrors(context);
+        Bindings = new NetworkBindings(context);
+        Mirrors = new ExpectedMirrors(context, Bindings);
         Ipv6Subnets ipv6 = new(context);
-        Pools = new PoolService(context, Subnets, ipv6, Mirrors);
+        WithheldMirrors withheld = new(context, Bindings);
+        Pools = new PoolService(context, Subnets, ipv6, Mirrors, Bindings, withheld);
         Encryption = new Encryption(context);
-        Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption);
+        Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption, Bindings, withheld);
         IpamOnlyNetworks = new IpamOnlyNetworks(context, Pools, Networks, Subnets);
-        Addresses = new AddressService(context, Pools, Networks);
+        Addresses = new AddressService(context, Pools, Networks, Bindings);
         VirtualIps = new VirtualIpService(context, Addresses);
-        Ipv6Addresses = new Ipv6Addresses(context, Networks);
+        Ipv6Addresses = new Ipv6Addresses(context, Bindings);
         Endpoints = new EndpointService(context, Networks, Addresses);
         Exposures = new ExposeService(context, Endpoints, Addresses);
         Clients = new ClientService(context, Endpoints, Addresses);
@@ -41,6 +43,8 @@ internal sealed class MeshServices
     public BridgeService Bridges { get; }
 
     public ExpectedMirrors Mirrors { get; }
+
+    public NetworkBindings Bindings { get; }
 
     public PoolService Pools { get; }
 

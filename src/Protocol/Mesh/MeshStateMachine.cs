@@ -27,6 +27,7 @@ public sealed class MeshStateMachine
     private readonly IpamOnlyNetworks _ipamOnly;
     private readonly ClientService _clients;
     private readonly VirtualIpService _virtualIps;
+    private readonly NetworkService _networks;
     private readonly ClosingService _closing;
     private readonly LeaveService _leaving;
     private readonly SharePrefetcher _shares;
@@ -82,6 +83,7 @@ public sealed class MeshStateMachine
         _requests = new RequestRouter(_context, services, () => Standing, _views, () => IsAwaitingEcho);
         _clients = services.Clients;
         _virtualIps = services.VirtualIps;
+        _networks = services.Networks;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
         _shares = new SharePrefetcher(_context);
@@ -408,6 +410,7 @@ public sealed class MeshStateMachine
         {
             Apply(more);
             Advance();
+            _requests.RetryDeferred();
         }
 
         if (_context.Journal.TakeDelta() is { } delta)
@@ -417,6 +420,7 @@ public sealed class MeshStateMachine
         }
 
         _life.MoveTo(Standing.Phase);
+        _context.Acknowledgements.AskNew(_context.Now);
     }
 
     private void Advance()
@@ -433,6 +437,7 @@ public sealed class MeshStateMachine
         {
             _ipamOnly.Advance();
             _clients.Advance();
+            _networks.Advance(mayPublish: Quarantine is null && !_leaving.IsLeaving && !IsAwaitingEcho);
             _closing.Advance();
             _leaving.Advance();
         }

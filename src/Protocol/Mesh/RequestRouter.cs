@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Lifecycle;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Protocol.Mesh;
 
@@ -7,8 +8,8 @@ internal sealed class RequestRouter(
     MeshContext context, MeshServices services, Func<HostStanding> standing, ViewBuilder views,
     Func<bool> isAwaitingEcho)
 {
-    /// <summary>Bounds the wait for tunnel records: an earlier version never publishes one.</summary>
-    private static readonly TimeSpan EncryptionTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>An earlier version never publishes a tunnel record, and Docker can leak a pool.</summary>
+    private static readonly TimeSpan BriefTimeout = TimeSpan.FromSeconds(2);
 
     private readonly List<(long Request, IMeshRequest Asked, TimeSpan Deadline)> _deferred = [];
 
@@ -17,7 +18,9 @@ internal sealed class RequestRouter(
 
     public void Take(long request, IMeshRequest asked)
     {
-        bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret;
+        // These write nothing, so a host answers them in any phase.
+        bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret
+            or RetireNetwork;
         if (asked is UnbindNetwork && standing().Phase == HostPhase.Left)
         {
             // The networks end with the mesh's last host, and their removal from its Docker is no fault.
@@ -40,13 +43,13 @@ internal sealed class RequestRouter(
         {
             context.Outbox.Refuse(request, shortage, RefusalCode.StoreUnwritable);
         }
-        else if (Redefinition(asked) is { } conflict)
+        else if (Prepare(asked) is { } conflict)
         {
             context.Outbox.Refuse(request, conflict, RefusalCode.DefinitionDiffers);
         }
         else if (!isQuestion && MustWait(asked))
         {
-            _deferred.Add((request, asked, context.Now + (WaitsForEncryption(asked) ? EncryptionTimeout : context.Settings.RequestTimeout)));
+            _deferred.Add((request, asked, context.Now + (WaitsBriefly(asked) ? BriefTimeout : context.Settings.RequestTimeout)));
         }
         else
         {
@@ -63,12 +66,12 @@ internal sealed class RequestRouter(
                 _deferred.Remove(waiting);
                 context.Outbox.Reply(waiting.Request, refusal);
             }
-            else if (Redefinition(waiting.Asked) is { } conflict)
+            else if (Prepare(waiting.Asked) is { } conflict)
             {
                 _deferred.Remove(waiting);
                 context.Outbox.Refuse(waiting.Request, conflict, RefusalCode.DefinitionDiffers);
             }
-            else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsForEncryption(waiting.Asked)))
+            else if (!MustWait(waiting.Asked) || (context.Now >= waiting.Deadline && WaitsBriefly(waiting.Asked)))
             {
                 _deferred.Remove(waiting);
                 Dispatch(waiting.Request, waiting.Asked);
@@ -96,29 +99,35 @@ internal sealed class RequestRouter(
         _ => false,
     };
 
-    /// <summary>Why a container cannot start on a network that was created here with another definition than the mesh has; null if it can.</summary>
-    private string? Redefinition(IMeshRequest asked) => asked switch
+    /// <summary>Readies the network on which a container starts.</summary>
+    /// <returns>Why it cannot start there; null if it can.</returns>
+    private string? Prepare(IMeshRequest asked) => isAwaitingEcho() ? null : services.Networks.Handles.Prepare(asked switch
     {
-        RequestAddress { ForGateway: false } address => services.Networks.Replace(services.Networks.DraftOf(address.PoolId)),
-        BindAddress endpoint => services.Networks.Replace(services.Networks.Find(endpoint.EngineNetworkId)?.Draft),
-        AttachContainer container when !services.Endpoints.Has(container.Endpoint) => services.Networks.Replace(services.Networks.DraftNamed(container.NetworkName)),
+        RequestAddress { ForGateway: false } address => services.Bindings.OfPool(address.PoolId),
+        AttachContainer container when !services.Endpoints.Has(container.Endpoint) => DraftFor(container),
         _ => null,
-    };
+    });
+
+    private NetworkBinding? DraftFor(AttachContainer container) =>
+        services.Networks.Handles.Waiting.FirstOrDefault(binding => binding.Draft!.Name == container.NetworkName);
 
     /// <summary>A container may start before the engine's event has named its network: the start waits for the name.</summary>
     private bool MustWait(IMeshRequest asked) => services.Join.IsPending || asked switch
     {
         BindAddress endpoint => services.Networks.Find(endpoint.EngineNetworkId) is { Draft: not null },
-        RequestAddress { ForGateway: false } address => isAwaitingEcho() || services.Networks.DraftOf(address.PoolId) is not null
+        RequestAddress { ForGateway: false } address => isAwaitingEcho()
+            || (services.Bindings.OfPool(address.PoolId) is { } handle && services.Networks.Handles.IsPending(handle))
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
         RequestPool or CreateNetwork or AttachContainer or ExposeNetwork or AddClient when isAwaitingEcho() => true,
-        _ => WaitsForEncryption(asked),
+        AttachContainer container => !services.Endpoints.Has(container.Endpoint) && DraftFor(container) is not null,
+        _ => WaitsBriefly(asked),
     };
 
-    /// <summary>Whether only tunnel records are missing. On timeout the request still runs, and reports the reason if it fails.</summary>
-    private bool WaitsForEncryption(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
+    /// <summary>Whether only tunnel records are missing, or the name of a network that may make a mirror needless. On timeout the request still runs, and reports the reason if it fails.</summary>
+    private bool WaitsBriefly(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
     {
         CreateNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
+        ExpectMirror => services.Pools.IsCreating,
         BindNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
         _ => false,
     };
@@ -129,7 +138,7 @@ internal sealed class RequestRouter(
         {
             case RequestPool pool: services.Pools.Request(request, pool); break;
             case ReleasePool pool: services.Pools.Release(request, pool); break;
-            case RequestAddress address: services.Addresses.Request(request, address); break;
+            case RequestAddress address: services.Addresses.Request(request, address, () => Take(request, asked)); break;
             case RequestIpv6Address address: services.Ipv6Addresses.Request(request, address); break;
             case GetIpv6OffsetPool places: services.Ipv6Addresses.FindOffsetPool(request, places); break;
             case GetFormerContainers former: services.Addresses.Former(request, former); break;
@@ -138,6 +147,8 @@ internal sealed class RequestRouter(
             case BindNetwork network: services.Networks.Bind(request, network); break;
             case NameNetwork network: services.Networks.Name(request, network); break;
             case ExpectMirror mirror: services.Mirrors.Expect(request, mirror); break;
+            case RetireNetwork network: services.Networks.Handles.Retire(request, network); break;
+            case AwaitPeers: Exchange(request); break;
             case AdoptNetwork network: services.Networks.Adopt(request, network); break;
             case AdoptIpamOnlyNetwork ipamOnlyNetwork: services.IpamOnlyNetworks.Host(request, ipamOnlyNetwork); break;
             case UnbindNetwork network: services.Networks.Unbind(request, network); break;
@@ -177,6 +188,12 @@ internal sealed class RequestRouter(
             default: throw new ArgumentException($"no service handles a {asked.GetType().Name}", nameof(asked));
         }
     }
+
+    private void Exchange(long request) => context.Acknowledgements.Await(
+        context.Self,
+        context.Replicas.Own.Watermark,
+        context.Now,
+        () => context.Outbox.Reply(request, Acknowledged.Instance));
 
     /// <summary>For a record that describes this host, and that no service needs to check.</summary>
     private void Publish(long request, RecordKey key, byte[] record)

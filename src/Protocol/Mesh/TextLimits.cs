@@ -25,6 +25,7 @@ public static class TextLimits
         CreateNetwork network => Check("label", network.Labels) ?? Check("option", network.Options) ?? Check("auxiliary address", network.Auxiliary),
         BindNetwork network => Check("option", network.Options) ?? Check("auxiliary address", network.Auxiliary),
         NameNetwork network => Check("label", network.Labels),
+        AdoptNetwork { Named: { } named } => Check(named),
         AdoptIpamOnlyNetwork ipamOnlyNetwork => Check("auxiliary address", ipamOnlyNetwork.Auxiliary),
         JoinEndpoint endpoint => Check("container name", [endpoint.Name]),
         AttachContainer container => Check("container name", [container.Name]) ?? Check("alias", container.Aliases),

@@ -50,6 +50,7 @@ internal sealed class ViewBuilder
                     FindConflicts())
                 {
                     IsSynced = revision.IsSynced,
+                    Withheld = _networks.Withheld,
                     Taken = _context.Table.Taken,
                     Ingress = _context.Table.Ingress,
                     Bridges = _context.Table.Bridges,
@@ -69,6 +70,8 @@ internal sealed class ViewBuilder
 
     /// <summary>Whether the networks and the data paths of all hosts are as in the last published view. It is asked after every input, so it builds no view.</summary>
     public bool OnlyAddsHosts => _published is not null && _published.IsSynced == _isSynced() && ReferenceEquals(_published.Networks, _context.Table.Snapshot())
+        && ReferenceEquals(_published.Bindings, _networks.Bindings)
+        && ReferenceEquals(_published.Withheld, _networks.Withheld)
         && !_context.Table.HasChangedPublishedHost;
 
     public void NotePublished()

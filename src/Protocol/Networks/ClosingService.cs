@@ -5,11 +5,23 @@ using MeshNet.Protocol.Expose;
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
-/// Network removal (R13): any node closes it, all nodes drain it, and only then does its creator delete the specification and reclaim the VNI and subnet. A node
+/// Network removal (R13): any node closes it, all nodes drain it, and only then does its creator delete the specification and reclaim the VNI. A node
 /// keeps its closing record until the specification is gone, so that no stale replica reopens the network.
 /// </summary>
 public sealed class ClosingService(MeshContext context, NetworkService networks, EndpointService endpoints, ExposeService exposures, EpochService epochs)
 {
+    /// <returns>What keeps the network open; null if it is closing now.</returns>
+    public static string? TryClose(MeshContext context, NetworkView network, bool evictsClients = false)
+    {
+        if (NetworkUsers.Refusal(context, network, evictsClients) is { } refusal)
+        {
+            return refusal;
+        }
+
+        context.Journal.Put(RecordKey.NetworkClosing(network.Id), new NetworkClosing(Drained: false).Encode());
+        return null;
+    }
+
     /// <summary>Takes the next steps of every closing network.</summary>
     public void Advance()
     {

@@ -6,18 +6,9 @@ namespace MeshNet.Protocol.Networks;
 /// Mesh networks that this host is creating in its engine (R15). Until one is bound, the engine's calls for it are matched by subnet. Persisted, because the engine
 /// carries on if the daemon dies meanwhile.
 /// </summary>
-public sealed class ExpectedMirrors(MeshContext context)
+public sealed class ExpectedMirrors(MeshContext context, NetworkBindings bindings)
 {
     private readonly SortedSet<NetworkId> _expected = [];
-
-    /// <summary>Networks whose removal from the engine was refused, until this host asks for their mirror again. Any creation meanwhile is a user's.</summary>
-    private readonly SortedSet<NetworkId> _removed = [];
-
-    /// <inheritdoc cref="_removed"/>
-    public IEnumerable<NetworkView> Removed => _removed.Select(context.Table.Network).OfType<NetworkView>().Where(network => !network.Closing);
-
-    /// <summary>If the user creates the network again with its subnet, that is its mirror.</summary>
-    public void ExpectFromUser(NetworkId network) => _removed.Add(network);
 
     public void Load(NetworkId network) => _expected.Add(network);
 
@@ -30,8 +21,7 @@ public sealed class ExpectedMirrors(MeshContext context)
         }
 
         EndOthersWithSubnetOf(network);
-        _removed.Remove(asked.Network);
-        if (_expected.Add(asked.Network))
+        if (!bindings.IsBound(asked.Network) && _expected.Add(asked.Network))
         {
             context.Outbox.WriteForHost(Buckets.Mirror, PoolService.Key(asked.Network), [1]);
         }
@@ -52,7 +42,6 @@ public sealed class ExpectedMirrors(MeshContext context)
     /// <summary>Stops expecting a network that is bound or gone.</summary>
     public void End(NetworkId network)
     {
-        _removed.Remove(network);
         if (_expected.Remove(network))
         {
             context.Outbox.WriteForHost(Buckets.Mirror, PoolService.Key(network), null);
@@ -61,7 +50,7 @@ public sealed class ExpectedMirrors(MeshContext context)
 
     public void DropStale()
     {
-        foreach (NetworkId network in _expected.Union(_removed).Where(id => context.Table.Network(id) is not { Closing: false }).ToArray())
+        foreach (NetworkId network in _expected.Where(id => context.Table.Network(id) is not { Closing: false }).ToArray())
         {
             End(network);
         }
@@ -82,5 +71,5 @@ public sealed class ExpectedMirrors(MeshContext context)
         }
     }
 
-    private IEnumerable<NetworkView?> All => _expected.Concat(_removed).Select(context.Table.Network);
+    private IEnumerable<NetworkView?> All => _expected.Select(context.Table.Network);
 }

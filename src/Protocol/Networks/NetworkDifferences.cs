@@ -8,41 +8,57 @@ internal static class NetworkDifferences
 
     private const string None = "none";
 
-    /// <summary>For a draft, which has a subnet of its own.</summary>
-    public static ImmutableArray<string> Of(NetworkRecord present, NetworkRecord draft) =>
+    public static bool IsOfCompose(NetworkRecord network) => network.Labels.ContainsKey($"{ComposeLabels}network");
+
+    public static ImmutableArray<string> Of(NetworkRecord present, NetworkRecord asked) =>
     [
-        .. Common(present, draft.Internal, draft.Options, draft.Auxiliary, draft.Ipv6 is not null),
-        .. Value("IPv4", draft.HasIpv4, present.HasIpv4),
-        .. draft.Traits.HasFlag(NetworkTraits.AnySubnet) ? [] : Value("subnet", draft.Subnets, present.Subnets),
-        .. Pairs("label", draft.Labels, present.Labels).Where(phrase => !phrase.StartsWith($"label {ComposeLabels}", StringComparison.Ordinal)),
+        .. Value("internal", asked.Internal, present.Internal),
+        .. Value("IPv6", asked.Ipv6 is not null, present.Ipv6 is not null),
+        .. Value("IPv4", asked.HasIpv4, present.HasIpv4),
+        .. Pairs("option", DriverOption.Normalize(asked.Options), DriverOption.Normalize(present.Options)),
+        .. Pairs("aux-address", asked.Auxiliary, present.Auxiliary),
+        .. AreOfOneFile(present, asked) ? [] : OfIpv4(present, asked).Concat(OfIpv6(present, asked)),
+        .. Pairs("label", asked.Labels, present.Labels)
+            .Where(phrase => !phrase.StartsWith($"label {ComposeLabels}", StringComparison.Ordinal)),
     ];
 
-    /// <summary>For an engine network that has the subnet of the mesh's.</summary>
-    public static ImmutableArray<string> Of(NetworkRecord present, BindNetwork asked) =>
-    [
-        .. Common(present, asked.Internal, asked.Options, asked.Auxiliary, asked.Ipv6 is not null),
-        .. asked is { Ipv6.Length: > 0 } && present.Ipv6 is { } ipv6 && Ipv6Subnet.TryParse(asked.Ipv6, out Ipv6Subnet wanted) ? Value("IPv6 subnet", $"{wanted}", $"{ipv6}") : [],
-        .. asked.Subnet is { } subnet ? Value("subnet", Text(asked.Further.Prepend(new(subnet, asked.Gateway))), Text(present.Parts)) : [],
-    ];
+    /// <summary>Their subnets can then differ only if they are automatic, which 0.4.0 does not publish.</summary>
+    private static bool AreOfOneFile(NetworkRecord present, NetworkRecord asked)
+    {
+        const string Hash = $"{ComposeLabels}config-hash";
+        return asked.Labels.TryGetValue(Hash, out string? hash) && hash == present.Labels.GetValueOrDefault(Hash);
+    }
 
-    /// <summary>For a pool that overlaps the mesh's network.</summary>
-    public static ImmutableArray<string> OfPool(NetworkRecord present, Block subnet, Block? range) =>
-    [
-        .. present.Parts.Where(part => part.Subnet == subnet).ToArray() is [var same]
-            ? Value("ip-range", range?.ToString() ?? None, same.Range?.ToString() ?? None)
-            : Value("subnet", $"{subnet}", string.Join(", ", present.Ipv4Texts)),
-    ];
+    private static IEnumerable<string> OfIpv4(NetworkRecord present, NetworkRecord asked)
+    {
+        if (!asked.HasIpv4 || !present.HasIpv4)
+        {
+            return [];
+        }
 
-    private static IEnumerable<string> Common(
-        NetworkRecord present, bool isInternal, ImmutableSortedDictionary<string, string> options, ImmutableSortedDictionary<string, string> auxiliary, bool hasIpv6) =>
-    [
-        .. Value("internal", isInternal, present.Internal),
-        .. Value("IPv6", hasIpv6, present.Ipv6 is not null),
-        .. Pairs("option", DriverOption.Normalize(options), DriverOption.Normalize(present.Options)),
-        .. Pairs("aux-address", auxiliary, present.Auxiliary),
-    ];
+        IEnumerable<string> ranges = OfParts("ip-range", part => part.Range?.ToString() ?? None);
+        IEnumerable<string> all = asked.Traits.HasFlag(NetworkTraits.AnySubnet)
+            ? OfParts("subnet size", part => $"/{part.Subnet.PrefixLength}")
+            : OfParts("subnet", part => $"{part.Subnet}").Concat(OfParts("gateway", part => Ipv4.ToText(part.Gateway)));
 
-    private static string Text(IEnumerable<NetworkSubnet> parts) => string.Join(" and ", parts.Select(part => $"{part.Subnet} with gateway {Ipv4.ToText(part.Gateway)}"));
+        // The later differences follow from the first.
+        return all.Concat(ranges).Take(1);
+
+        IEnumerable<string> OfParts(string name, Func<NetworkSubnet, string> text) =>
+            Value(name, string.Join(", ", asked.Parts.Select(text)), string.Join(", ", present.Parts.Select(text)));
+    }
+
+    private static IEnumerable<string> OfIpv6(NetworkRecord present, NetworkRecord asked)
+    {
+        if (asked.Ipv6 is not { } wanted || present.Ipv6 is not { } ipv6)
+        {
+            return [];
+        }
+
+        return asked.Traits.HasFlag(NetworkTraits.AnyIpv6Subnet)
+            ? Value("IPv6 subnet size", $"/{wanted.PrefixLength}", $"/{ipv6.PrefixLength}")
+            : Value("IPv6 subnet", $"{wanted}", $"{ipv6}");
+    }
 
     private static IEnumerable<string> Pairs(string kind, ImmutableSortedDictionary<string, string> asked, ImmutableSortedDictionary<string, string> present) =>
         asked.Keys.Union(present.Keys).SelectMany(key => Optional(

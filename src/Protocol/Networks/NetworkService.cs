@@ -4,20 +4,26 @@ namespace MeshNet.Protocol.Networks;
 
 /// <summary>Creates, mirrors and closes networks.</summary>
 public sealed class NetworkService(
-    MeshContext context, PoolService pools, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, Encryption encryption)
+    MeshContext context, PoolService pools, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, Encryption encryption,
+    NetworkBindings bindings, WithheldMirrors withheld)
 {
     /// <summary>Each is a route in every container of the network.</summary>
     /// <limit of="Networks" beyond="refused">IPv4 subnets of a network</limit>
     private const int SubnetsMax = 16;
 
-    private readonly NetworkDrafts _drafts = new(context, pools, subnets);
-    private readonly NetworkBindings _bindings = new(context);
+    private readonly NetworkDrafts _drafts = new(context, pools, subnets, ipv6);
+    private readonly NetworkBindings _bindings = bindings;
     private readonly LostNetworks _lost = new();
 
-    private Redefinitions Redefinitions => field ??= new(context, _bindings);
+    public NetworkHandles Handles => field ??= new(context, _bindings, _drafts, mirrors, Uses);
+
+    public OwnUses Uses { get; } = new(context);
+
+    /// <inheritdoc cref="MeshView.Withheld"/>
+    public ImmutableSortedSet<NetworkId> Withheld => withheld.All;
 
     /// <inheritdoc cref="NetworkBindings.Revision"/>
-    public ulong Revision => _bindings.Revision;
+    public ulong Revision => _bindings.Revision + withheld.Revision;
 
     /// <inheritdoc cref="NetworkBindings.Named"/>
     public ImmutableSortedDictionary<string, NetworkId> Bindings => _bindings.Named;
@@ -37,20 +43,15 @@ public sealed class NetworkService(
     /// <summary>A network of our own log, at start: its VNI and its subnet are in use.</summary>
     public void Load(NetworkRecord record) => _drafts.ResumeAfter(record);
 
-    /// <summary>The unpublished network that a pool belongs to, if any.</summary>
-    public NetworkRecord? DraftOf(string poolId) => PoolName.TryParse(poolId, out PoolName name)
-        ? _bindings.All.FirstOrDefault(binding => binding.Draft is { } draft
-            && (binding.Network == name.Network || draft.Further.Any(further => further.Subnet == name.Subnet)))?.Draft
-        : null;
-
-    public NetworkRecord? DraftNamed(string name) => Redefinitions.Waiting.FirstOrDefault(draft => draft.Name == name);
-
-    /// <summary>Completes the user's removal of the network that a draft redefines, if nothing uses that any more.</summary>
-    /// <returns>Why the draft can take no container; null if no open network has its name.</returns>
-    public string? Replace(NetworkRecord? draft) => draft is not { Name.Length: > 0 } ? null
-        : Redefinitions.Redefined(draft) is not { } present ? Redefinitions.Superseded(draft)
-        : TryClose(present) is not null ? Redefinitions.Refusal(present, draft)
-        : null;
+    public void Advance(bool mayPublish)
+    {
+        withheld.Advance();
+        Uses.Advance();
+        if (mayPublish)
+        {
+            Handles.Advance();
+        }
+    }
 
     /// <summary>Takes over another node's network record, byte for byte, and the duty to delete it later.</summary>
     public void Inherit(LogEntry entry)
@@ -74,15 +75,8 @@ public sealed class NetworkService(
         {
             context.Outbox.Reply(request, new NetworkBound(bound.Network));
         }
-        else if (mirrors.Find(asked) is { } mirrored)
+        else if (MirroredBy(asked) is { } mirrored)
         {
-            if (mirrors.Removed.Any(removed => removed.Id == mirrored.Id) && NetworkDifferences.Of(mirrored.Record, asked) is [_, ..] differences)
-            {
-                context.Outbox.Refuse(
-                    request, NetworkUsers.RefusalToRedefine(context, mirrored with { Uses = mirrored.Uses.Remove(context.Self) }, differences), RefusalCode.DefinitionDiffers);
-                return;
-            }
-
             BindMirror(request, asked.EngineNetworkId, mirrored);
         }
         else if ((DriverOptionRules.Check(asked.Options, asked.Internal) ?? encryption.Error(asked.DriverOptions)) is { } wrong)
@@ -112,6 +106,27 @@ public sealed class NetworkService(
         }
     }
 
+    /// <summary>
+    /// A creation with a pool of its own is a user's. Engines before 25 may create a mirror and a user's equal network
+    /// at once, both with the mirror's pool.
+    /// </summary>
+    private NetworkView? MirroredBy(BindNetwork asked)
+    {
+        if (asked.Subnet is not { } subnet)
+        {
+            return mirrors.Find(asked);
+        }
+
+        return pools.FindBySubnet(subnet) is not null
+            ? null
+            : mirrors.Find(asked)
+                ?? context.Table.Overlapping(subnet).OrderBy(one => one.Closing).FirstOrDefault(IsEqual);
+
+        bool IsEqual(NetworkView network) => !network.IsIpamOnly
+            && (network.Record.Subnet, network.Record.Internal) == (subnet, asked.Internal)
+            && DriverOption.Normalize(network.Record.Options).SequenceEqual(asked.Options);
+    }
+
     private static string? TooMany(int subnets) =>
         subnets > SubnetsMax ? $"the network would have {subnets} IPv4 subnets: choose at most {SubnetsMax}, and larger ones" : null;
 
@@ -132,19 +147,15 @@ public sealed class NetworkService(
         {
             context.Outbox.Reply(request, new NetworkBound(binding.Network));
         }
-        else if (Redefinitions.TryKeep(binding, binding.Draft with { Name = asked.Name, Labels = asked.Labels }) is { } conflict)
-        {
-            context.Outbox.Reply(request, new NetworkBound(binding.Network) { Conflict = conflict });
-        }
-        else if (NameTaken(asked.Name) is { } reason)
+        else if (context.Table.OpenByName(asked.Name)?.Record.Name != asked.Name && NameTaken(asked.Name) is { } reason)
         {
             context.Outbox.Refuse(request, reason, RefusalCode.NameTaken);
         }
         else
         {
-            _bindings.Keep(binding with { Draft = null });
-            Publish(binding.Network, binding.Draft with { Name = asked.Name, Labels = asked.Labels, Traits = asked.Traits | binding.Draft.Traits });
-            context.Outbox.Reply(request, new NetworkBound(binding.Network));
+            NetworkTraits traits = asked.Traits | binding.Draft.Traits;
+            NetworkRecord named = binding.Draft with { Name = asked.Name, Labels = asked.Labels, Traits = traits };
+            context.Outbox.Reply(request, Handles.Name(binding with { Draft = named }));
         }
     }
 
@@ -154,6 +165,10 @@ public sealed class NetworkService(
         if (Find(asked.EngineNetworkId) is { } bound && bound.Network == asked.Network)
         {
             context.Outbox.Reply(request, new NetworkBound(bound.Network));
+        }
+        else if (Find(asked.EngineNetworkId) is not null && asked.Named is { } named)
+        {
+            Name(request, named);
         }
         else if (context.Table.Network(asked.Network) is not { Closing: false } network)
         {
@@ -167,7 +182,7 @@ public sealed class NetworkService(
         {
             if (Find(asked.EngineNetworkId) is { } draft)
             {
-                Forget(draft);
+                Handles.Forget(draft);
             }
 
             BindMirror(request, asked.EngineNetworkId, network);
@@ -176,6 +191,11 @@ public sealed class NetworkService(
 
     public void Unbind(long request, UnbindNetwork asked)
     {
+        if (Find(asked.EngineNetworkId)?.Draft is { } draft && context.Table.OpenByName(draft.Name) is { } redefined)
+        {
+            Withhold(redefined.Id, asked);
+        }
+
         if (Release(asked.EngineNetworkId) is not { } released)
         {
             context.Outbox.Reply(request, Acknowledged.Instance);
@@ -186,8 +206,7 @@ public sealed class NetworkService(
         string? refusal = network is { Closing: false } ? TryClose(network) : null;
         if (refusal is not null && !network!.NameLoses)
         {
-            Redefinitions.NoteRefusedRemoval(released);
-            mirrors.ExpectFromUser(released);
+            Withhold(released, asked);
         }
 
         // A network that lost its name is removed from an engine without a user's request, and lives on where it has containers (R16).
@@ -241,7 +260,7 @@ public sealed class NetworkService(
         Draft(request, pool, asked.Internal, asked.Options, asked.Auxiliary, draft =>
         {
             NetworkTraits traits = asked.Subnet.Length > 0 ? NetworkTraits.GatewayLeftOut : NetworkTraits.None;
-            Publish(pool.Id, draft with { Name = asked.Name, Labels = asked.Labels, Traits = traits | draft.Traits, Ipv6 = ipv6Subnet });
+            _drafts.Publish(pool.Id, draft with { Name = asked.Name, Labels = asked.Labels, Traits = traits | draft.Traits, Ipv6 = ipv6Subnet });
             context.Outbox.Reply(request, new NetworkBound(pool.Id));
         });
     }
@@ -261,18 +280,8 @@ public sealed class NetworkService(
     /// <summary>Publishes which networks this engine's containers refer to, and deletes stale references (R13).</summary>
     public void Report(long request, ReportNetworkUses asked)
     {
-        ImmutableSortedDictionary<NetworkId, NetworkUse> uses =
-            asked.Uses.RemoveRange(Redefinitions.Waiting.Select(Redefinitions.Redefined).OfType<NetworkView>().Select(network => network.Id));
-        foreach (LogEntry over in context.Journal.Log.OfKind(RecordKind.NetworkUse).Where(entry => !uses.ContainsKey(entry.Key.NetworkId)))
-        {
-            context.Journal.Delete(over.Key);
-        }
-
-        foreach ((NetworkId network, NetworkUse use) in uses)
-        {
-            context.Journal.Put(RecordKey.NetworkUse(network), use.Encode());
-        }
-
+        IEnumerable<NetworkView?> redefined = Handles.Waiting.Select(one => context.Table.OpenByName(one.Draft!.Name));
+        Uses.Report(asked.Uses.RemoveRange(redefined.OfType<NetworkView>().Select(network => network.Id)));
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
@@ -284,7 +293,7 @@ public sealed class NetworkService(
             return _lost.Take(engineNetworkId, context.Now);
         }
 
-        Forget(binding);
+        Handles.Forget(binding);
         return IsBound(binding.Network) ? null : binding.Network;
     }
 
@@ -293,10 +302,11 @@ public sealed class NetworkService(
     {
         foreach (NetworkBinding binding in _bindings.MissingIn(engineNetworks, listedAt))
         {
-            Forget(binding);
+            Handles.Forget(binding);
             if (!IsBound(binding.Network))
             {
                 _lost.Add(binding, context.Now);
+                withheld.Add(binding.Network);
             }
         }
 
@@ -358,7 +368,7 @@ public sealed class NetworkService(
         }
 
         ProvisionalPool whole = pools.WithAll(pool, asked.Further);
-        string? ipv6Fault = ipv6.Find(asked.Ipv6, whole, asked.Ipv6Gateway, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet);
+        string? ipv6Fault = ipv6.Find(asked.Ipv6, whole, asked.Ipv6Gateway, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet, withheld);
         if ((AuxiliaryAddresses.FindFault(whole, asked.Auxiliary) ?? ipv6Fault) is { } fault)
         {
             context.Outbox.Refuse(request, fault, RefusalCode.BadArgument);
@@ -368,7 +378,8 @@ public sealed class NetworkService(
         pools.Join(whole);
         Draft(request, whole, asked.Internal, asked.Options, asked.Auxiliary, draft =>
         {
-            _bindings.Keep(new NetworkBinding(asked.EngineNetworkId, pool.Id, draft with { Ipv6 = ipv6Subnet }));
+            NetworkRecord both = draft with { Ipv6 = ipv6Subnet, Traits = draft.Traits | ipv6.TakeTraits(ipv6Subnet) };
+            _bindings.Keep(new NetworkBinding(asked.EngineNetworkId, pool.Id, both));
             context.Outbox.Reply(request, new NetworkBound(pool.Id));
         });
     }
@@ -383,7 +394,7 @@ public sealed class NetworkService(
     {
         if (draft is not null)
         {
-            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) | (pool.IsAutomatic ? NetworkTraits.AnySubnet : NetworkTraits.None) });
+            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) | (pool is { IsAutomatic: true, Further.IsEmpty: true } ? NetworkTraits.AnySubnet : NetworkTraits.None) });
         }
         else
         {
@@ -392,27 +403,32 @@ public sealed class NetworkService(
         }
     });
 
-    private void Publish(NetworkId id, NetworkRecord record) =>
-        context.Journal.Put(RecordKey.Network(id), (record with { Lamport = context.NextLamport(), Traits = record.Traits & ~NetworkTraits.AnySubnet }).Encode());
-
     private string? TryClose(NetworkView network, bool evictsClients = false)
     {
-        if (NetworkUsers.Refusal(context, network, evictsClients) is { } refusal)
+        if (Uses.EndClaim(network.Id))
         {
-            return refusal;
+            network = network with { Uses = network.Uses.Remove(context.Self) };
         }
 
-        context.Journal.Put(RecordKey.NetworkClosing(network.Id), new NetworkClosing(Drained: false).Encode());
-        return null;
+        string? refusal = ClosingService.TryClose(context, network, evictsClients);
+        if (refusal is null)
+        {
+            Handles.NoteRemoval(network.Id);
+        }
+
+        return refusal;
     }
 
-    private void Forget(NetworkBinding binding)
+    private void Withhold(NetworkId network, UnbindNetwork asked)
     {
-        _bindings.Remove(binding);
-        if (binding.Draft is { } draft)
+        if (asked.IsPrune)
         {
-            _drafts.Vacate(draft);
-            context.Allocators.Close(binding.Network);
+            withheld.Remove(network);
+        }
+        else
+        {
+            mirrors.End(network);
+            withheld.Add(network);
         }
     }
 }

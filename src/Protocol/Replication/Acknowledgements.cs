@@ -35,7 +35,15 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
     {
         Awaited awaited = new(owner, version, now + settings.AcknowledgeTimeout, [.. _peers], done, isEnough ?? (_ => true));
         _awaited.Add(awaited);
-        Ask(awaited, now);
+    }
+
+    /// <summary>Sends the first digests. Call it after the input's delta, so that a reply can confirm that.</summary>
+    public void AskNew(TimeSpan now)
+    {
+        foreach (Awaited awaited in _awaited.Where(awaited => awaited.AskedAt is null))
+        {
+            Ask(awaited, now);
+        }
     }
 
     /// <summary>Handles a peer's digest.</summary>
@@ -91,7 +99,7 @@ public sealed class Acknowledgements(MeshSettings settings, ReplicaSet replicas,
     {
         public SortedSet<NodeId> Holders { get; } = [];
 
-        public TimeSpan AskedAt { get; set; }
+        public TimeSpan? AskedAt { get; set; }
 
         public bool MayGoOn(TimeSpan now) => (Missing.Count == 0 || now >= Deadline) && IsEnough(Holders);
     }

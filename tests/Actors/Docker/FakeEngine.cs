@@ -173,6 +173,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
             return id;
         });
 
+    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) =>
         Answer($"remove {id[0]}", () => Networks.RemoveAll(network => network.Id == id));
 

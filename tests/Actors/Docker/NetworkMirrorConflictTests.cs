@@ -75,8 +75,6 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
 
         ImmutableArray<MirrorStep> steps = _mirror.Begin(Now);
         MirrorStep.Announce announce = Assert.Single(steps.OfType<MirrorStep.Announce>());
-        MirrorStep.Create create = Assert.Single(steps.OfType<MirrorStep.Create>());
-        _mirror.Failed(create, "network with name demo already exists", Now);
         _mirror.Failed(announce, "network demo exists already, made on node2", Now);
 
         MirrorStep.Discard discard = Assert.IsType<MirrorStep.Discard>(Assert.Single(_mirror.Begin(Now)));

@@ -8,35 +8,26 @@ namespace MeshNet.Actors.Tests.Docker;
 public sealed class RedefinitionTests
 {
     private static readonly NetworkId s_demo = Mesh.Net(7);
-    private static readonly TimeSpan s_window = TimeSpan.FromSeconds(3);
     private static readonly EngineNetwork s_old = Mesh.Engine(Mesh.EngineId('a'), "demo") with { Labels = Mesh.NoText.Add("com.docker.compose.project", "shop") };
     private static readonly EngineNetwork s_new = Mesh.Engine(Mesh.EngineId('b'), "demo") with { Internal = true, Subnets = ["10.51.0.0/24"] };
     private static readonly MeshView s_unbound = Mesh.Empty.With(Mesh.Network(s_demo, "demo"));
 
-    private readonly NetworkMirror _mirror = new(new WorkQueue(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2), redefinitionWindow: s_window);
+    private readonly NetworkMirror _mirror = new(new WorkQueue(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(8)), 2));
 
     public RedefinitionTests()
     {
         _mirror.Observe(s_unbound.Bound(s_old.Id, s_demo));
         _mirror.Observe([s_old]);
-        _mirror.Observe(new EngineEvent(EngineEventKind.NetworkDisconnected, s_old.Id, EngineNames.Driver, "web", 0));
     }
 
     [Fact]
-    public void The_mirror_returns_only_after_the_window()
+    public void The_mirror_returns_once_the_mesh_no_longer_withholds_it()
     {
         Remove();
-        Assert.Empty(_mirror.Begin(s_window / 2));
-        Assert.Equal(s_window, _mirror.NextAttempt);
-        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(s_window)));
-    }
-
-    [Fact]
-    public void After_compose_down_it_returns_before_a_following_up()
-    {
-        _mirror.Observe(new EngineEvent(EngineEventKind.ContainerDestroyed, "", "", "web", 0));
-        Remove();
-        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(TimeSpan.FromMilliseconds(50))));
+        Assert.Empty(_mirror.Begin(TimeSpan.Zero));
+        Assert.True(_mirror.HasRelevantChange(s_unbound));
+        _mirror.Observe(s_unbound);
+        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(TimeSpan.Zero)));
     }
 
     [Fact]
@@ -49,8 +40,7 @@ public sealed class RedefinitionTests
         Assert.Contains("it differs", Assert.Single(_mirror.Problems).Message, StringComparison.Ordinal);
 
         _mirror.Observe(s_unbound.Without(s_demo));
-        Assert.Empty(_mirror.Begin(later));
-        Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(later + s_window)));
+        Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(later)));
         Assert.Empty(_mirror.Problems);
     }
 
@@ -73,18 +63,20 @@ public sealed class RedefinitionTests
     }
 
     [Fact]
-    public void A_network_that_is_created_again_unchanged_gives_way_to_the_mirror_at_once()
+    public void A_network_that_is_created_again_with_another_subnet_stays_and_a_notice_names_the_true_one()
     {
         Remove();
         _mirror.Appeared(s_new);
-        _mirror.Failed(Assert.Single(_mirror.Begin(TimeSpan.Zero)), "it exists", TimeSpan.Zero);
-        _mirror.Succeeded(Assert.IsType<MirrorStep.Discard>(Assert.Single(_mirror.Begin(TimeSpan.Zero))));
-        Assert.IsType<MirrorStep.Create>(Assert.Single(_mirror.Begin(TimeSpan.Zero)));
+        _mirror.Observe(s_unbound.Bound(s_new.Id, s_demo));
+        Assert.Empty(_mirror.Begin(TimeSpan.Zero));
+        Assert.Equal(
+            "network demo has the subnet 10.50.0.0/24, although Docker on this host shows 10.51.0.0/24",
+            Assert.Single(_mirror.Problems).Message);
     }
 
     private void Remove()
     {
-        _mirror.Observe(s_unbound);
+        _mirror.Observe(s_unbound with { Withheld = [s_demo] });
         Assert.DoesNotContain(_mirror.Begin(TimeSpan.Zero), step => step is MirrorStep.Create);
         _mirror.Vanished(s_old.Id);
     }
@@ -92,6 +84,6 @@ public sealed class RedefinitionTests
     private void Redefine()
     {
         _mirror.Appeared(s_new);
-        _mirror.Redefines(Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(TimeSpan.Zero))), "it differs");
+        _mirror.Redefines(Assert.IsType<MirrorStep.Announce>(Assert.Single(_mirror.Begin(TimeSpan.Zero))), s_new, "it differs");
     }
 }

@@ -30,9 +30,8 @@ public sealed class Mirrors_are_expected
     }
 
     [Fact]
-    public void Without_an_announcement_and_after_the_mirror_is_bound_the_subnet_is_anothers()
+    public void After_the_mirror_is_bound_the_subnet_is_anothers()
     {
-        Assert.Contains("overlaps network demo", _cluster.Ask<Refused>(1, SameSubnet).Reason, StringComparison.Ordinal);
         _cluster.Mirror(1, "demo", _demo);
         Assert.Contains("overlaps network demo", _cluster.Ask<Refused>(1, SameSubnet).Reason, StringComparison.Ordinal);
     }

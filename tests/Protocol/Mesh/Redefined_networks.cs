@@ -41,11 +41,11 @@ public sealed class Redefined_networks
         _cluster.Pass(TimeSpan.FromSeconds(2));
 
         Assert.IsType<AddressGranted>(_cluster.Answer(started));
-        Assert.Equal((true, NetworkTraits.None), _cluster.Machine(0).View.Networks[published.Network].Record is var record ? (record.Internal, record.Traits) : default);
+        Assert.Equal((true, NetworkTraits.AnySubnet), _cluster.Machine(0).View.Networks[published.Network].Record is var record ? (record.Internal, record.Traits) : default);
     }
 
     [Fact]
-    public void A_start_is_refused_at_once_if_another_host_has_made_the_same_change_first()
+    public void A_start_succeeds_if_another_host_has_made_the_same_change_first()
     {
         PoolGranted pool = Create("", isInternal: false);
         _cluster.Ask<NetworkBound>(1, Name with { Labels = NoOptions.Add("tier", "new") });
@@ -57,7 +57,9 @@ public sealed class Redefined_networks
         _cluster.Ask<NetworkBound>(0, new NameNetwork("first", "demo", NoOptions.Add("tier", "new"), NetworkTraits.None));
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
-        Assert.StartsWith("another host has just created", _cluster.Ask<Refused>(1, new RequestAddress(pool.PoolId, null, ForGateway: false)).Reason, StringComparison.Ordinal);
+        AddressGranted granted = _cluster.Ask<AddressGranted>(1, new RequestAddress(pool.PoolId, null, false));
+        Assert.Equal(_cluster.Machine(0).View.Bindings["first"], _cluster.Machine(1).View.Bindings["new"]);
+        Assert.Equal(pool.Subnet, granted.Subnet);
     }
 
     [Fact]
@@ -67,23 +69,55 @@ public sealed class Redefined_networks
         Assert.Contains($"(subnet: 172.31.0.0/24 instead of {Subnet})", _cluster.Ask<NetworkBound>(1, Name).Conflict, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void The_same_definition_is_no_conflict()
+    [Theory]
+    [InlineData("")]
+    [InlineData(Subnet)]
+    public void The_same_definition_serves_the_old_networks_addresses_also_after_a_restart(string subnet)
     {
-        Create("", isInternal: false);
-        Assert.Contains("already exists in the mesh", _cluster.Ask<Refused>(1, Name).Reason, StringComparison.Ordinal);
-        Create(Subnet, isInternal: false, "again");
-        Assert.Equal(_old, _cluster.Machine(1).View.Bindings["again"]);
+        PoolGranted pool = Create(subnet, isInternal: false);
+        Assert.Equal(new NetworkBound(_old), _cluster.Ask<NetworkBound>(1, Name));
+        _cluster.Stop(1);
+        _cluster.Start(_cluster.Nodes[1]);
+        _cluster.Pass(TimeSpan.FromSeconds(3));
+        Assert.Equal(Subnet, $"{_cluster.Ask<AddressGranted>(1, new RequestAddress(pool.PoolId, null, false)).Subnet}");
+    }
+
+    [Fact]
+    public void Another_name_cannot_have_the_old_subnet()
+    {
+        Create(Subnet, isInternal: false);
+        Refused refused = _cluster.Ask<Refused>(1, Name with { Name = "other" });
+        Assert.Contains("overlaps network demo", refused.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("auto", true)]
+    [InlineData("other", false)]
+    public void An_automatic_subnet_is_offered_again_and_replaced_if_the_name_is_another(string name, bool isKept)
+    {
+        NetworkId automatic = _cluster.MakeNetwork(0, "auto");
+        Assert.IsType<EndpointBound>(_cluster.Run(0, automatic, "auto", "cache"));
+        _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-auto"));
+        PoolGranted pool = Create("", isInternal: false);
+        Assert.Equal(_cluster.Machine(1).View.Networks[automatic].Record.Subnet, pool.Subnet);
+
+        _cluster.Ask<NetworkBound>(1, Name with { Name = name });
+        AddressGranted granted = _cluster.Ask<AddressGranted>(1, new RequestAddress(pool.PoolId, null, false));
+        Assert.Equal(isKept, granted.Subnet == pool.Subnet);
+        Assert.Empty(_cluster.Machine(0).View.Conflicts);
     }
 
     [Theory]
     [InlineData("172.30.0.0/16", "", "", "subnet: 172.30.0.0/16 instead of 172.30.0.0/24")]
     [InlineData(Subnet, "172.30.0.0/25", "", "ip-range: 172.30.0.0/25 instead of none")]
     [InlineData(Subnet, "", "1400", "option mtu: 1400 instead of none")]
-    public void With_the_old_subnet_the_creation_itself_fails(string subnet, string range, string mtu, string difference)
+    public void With_the_old_subnet_the_creation_succeeds_and_the_start_fails(string subnet, string range, string mtu, string difference)
     {
-        object answer = _cluster.Ask(1, new RequestPool(subnet, range, NoOptions, V6: false));
-        answer = answer is PoolGranted pool ? _cluster.Ask(1, new BindNetwork("new", pool.Subnet, pool.Gateway, false, NoOptions.Add("mtu", mtu))) : answer;
+        PoolGranted pool = _cluster.Ask<PoolGranted>(1, new RequestPool(subnet, range, NoOptions, V6: false));
+        ImmutableSortedDictionary<string, string> options = mtu.Length == 0 ? NoOptions : NoOptions.Add("mtu", mtu);
+        _cluster.Ask<NetworkBound>(1, new BindNetwork("new", pool.Subnet, pool.Gateway, false, options));
+        _cluster.Ask<NetworkBound>(1, Name);
+        object answer = _cluster.Ask(1, new RequestAddress(pool.PoolId, null, ForGateway: false));
         Assert.Contains($"cannot be changed ({difference})", Assert.IsType<Refused>(answer).Reason, StringComparison.Ordinal);
     }
 

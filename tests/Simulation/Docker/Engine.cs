@@ -38,6 +38,8 @@ internal sealed partial class Engine(
     /// <summary>Calls that give something back are now and then repeated long after they were answered (R4, R14).</summary>
     public bool RepeatsLate { get; set; }
 
+    public bool IsPruning { get; private set; }
+
     public string Host => host;
 
     /// <summary>dockerd dies, and without live-restore its containers do too. Nobody tells the plugin.</summary>
@@ -129,7 +131,9 @@ internal sealed partial class Engine(
     public string Double(string networkName)
     {
         string id = NewId();
-        Networks[id] = Networks.Values.First(network => network.Name == networkName) with { Id = id, Attachments = [] };
+        EngineNetwork first = Networks.Values.First(network => network.Name == networkName);
+        Networks[id] = first with { Id = id, Attachments = [] };
+        Pools[id] = Pools[first.Id];
         Events.Emit(EngineEventKind.NetworkCreated, id);
         return id;
     }
@@ -163,10 +167,28 @@ internal sealed partial class Engine(
         }
     }
 
+    /// <summary><c>docker network prune</c>.</summary>
+    public async Task PruneAsync()
+    {
+        IsPruning = true;
+        try
+        {
+            foreach (EngineNetwork network in Networks.Values.Where(network => network.Attachments.IsEmpty).ToArray())
+            {
+                await RemoveNetworkAsync(network.Id);
+            }
+        }
+        finally
+        {
+            IsPruning = false;
+        }
+    }
+
     private async Task RemoveCoreAsync(string id)
     {
-        await GiveBackAsync(new UnbindNetwork(id));
+        // dockerd hides a network before it tells the driver.
         Networks.Remove(id);
+        await GiveBackAsync(new UnbindNetwork(id));
         if (Pools.Remove(id, out ImmutableArray<string> pools))
         {
             foreach (string pool in pools)

@@ -50,6 +50,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken) =>
         AsApi(engine.CreateNetworkAsync(network));
 
+    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Answer(() => engine.IsPruning);
+
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => AsApi(RemoveAsync(id));
 
     /// <summary>No container of the simulation joins by label, which is all that a start is watched for.</summary>
@@ -99,6 +101,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         container.Labels,
         [container.EngineNetworkId])
     {
+        IsNewOrRemoved = !container.HasRun,
         References = [new(container.NetworkName, container.EngineNetworkId) { FixedAddress = container.WantedAddress is { } wanted ? Ipv4.ToText(wanted) : "" }],
     };
 

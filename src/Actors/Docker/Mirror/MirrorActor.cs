@@ -22,7 +22,7 @@ internal sealed class MirrorActor : WorkQueueActor
         _engine = engine;
         _mesh = mesh;
         _options = options;
-        _mirror = new(Queue, options.Sabotage, options.RedefinitionWindow);
+        _mirror = new(Queue, options.Sabotage);
         Receive<MeshView>(OnView);
         Receive<EngineListed>(listed => Step(() =>
         {
@@ -39,13 +39,10 @@ internal sealed class MirrorActor : WorkQueueActor
         Receive<EngineEvent>(happened => Inspect(happened.NetworkId), happened => happened.Kind == EngineEventKind.NetworkCreated);
         Receive<EngineEvent>(
             happened => Step(() => Vanish(happened)), happened => happened.Kind == EngineEventKind.NetworkDestroyed);
-        Receive<EngineEvent>(happened =>
-        {
-            _mirror.AdvanceTo(Now);
-            _mirror.Observe(happened);
-        });
+        Receive<EngineEvent>(_ => { });
         Receive<Appeared>(appeared => Step(() => Appear(appeared.Network)));
-        Receive<MirrorExpected>(expected => Make(expected.Step));
+        Receive<MirrorExpected>(expected => Step(() => Make(expected.Step)));
+        Receive<MirrorRetired>(retired => Remove(retired.Step, retired.EngineNetworkId));
         Receive<Created>(made => Step(() => _mirror.Created(made.Step, made.EngineNetworkId)));
         Receive<MirrorDone>(done => Step(() => OnDone(done.Step, done.Conflict)));
         Receive<MirrorGone>(gone => Step(() => OnGone(gone.Step, gone.EngineNetworkId)));
@@ -84,7 +81,6 @@ internal sealed class MirrorActor : WorkQueueActor
 
     private void Step(Action observe)
     {
-        _mirror.AdvanceTo(Now);
         observe();
         if (!_away && !_lacksPlugins)
         {
@@ -105,8 +101,11 @@ internal sealed class MirrorActor : WorkQueueActor
             case MirrorStep.Create create:
                 Context.ActorOf(PropsFactory.Create(() => new ExpectRequestActor(_mesh.Mesh, _options.Timeout, create)));
                 break;
-            case MirrorStep.Remove { Engine.Id: var id }:
-                Remove(step, id);
+            case MirrorStep.Remove remove:
+                Retire(step, remove.Engine);
+                break;
+            case MirrorStep.Evict { HasLostName: true } evict:
+                Retire(step, evict.Engine);
                 break;
             case MirrorStep.Discard { Engine.Id: var id }:
                 Remove(step, id);
@@ -121,15 +120,24 @@ internal sealed class MirrorActor : WorkQueueActor
                 RequestActor(step, id, RegisterIpamOnly);
                 break;
             case MirrorStep.Rebind { Engine.Id: var id, Network: var mesh }:
-                RequestActor(step, id, network => new AdoptNetwork(network.Id, mesh));
+                RequestActor(step, id, network => new AdoptNetwork(network.Id, mesh) { Named = Name(network) });
                 break;
         }
     }
 
-    private void Make(MirrorStep.Create create) => Await(
-        _engine.CreateNetworkAsync(create.Spec, CancellationToken.None),
-        id => new Created(create, id),
-        failure => new MirrorFailed(create, failure.Message));
+    private void Make(MirrorStep.Create create)
+    {
+        if (_mirror.Expected(create))
+        {
+            Await(
+                _engine.CreateNetworkAsync(create.Spec, CancellationToken.None),
+                id => new Created(create, id),
+                failure => new MirrorFailed(create, failure.Message));
+        }
+    }
+
+    private void Retire(MirrorStep step, EngineNetwork network) => Context.ActorOf(
+        PropsFactory.Create(() => new RetireRequestActor(_engine, _mesh.Mesh, _options.Timeout, step, network)));
 
     private void Remove(MirrorStep step, string id) => Await(
         _engine.RemoveNetworkAsync(id, CancellationToken.None), () => new MirrorDone(step), failure => new MirrorFailed(step, failure.Message));
@@ -158,9 +166,10 @@ internal sealed class MirrorActor : WorkQueueActor
 
     private void OnDone(MirrorStep step, string? conflict)
     {
-        if (step is MirrorStep.Announce announce && conflict is not null)
+        EngineNetwork? named = (step as MirrorStep.Announce)?.Engine ?? (step as MirrorStep.Rebind)?.Engine;
+        if (named is not null && conflict is not null)
         {
-            _mirror.Redefines(announce, conflict);
+            _mirror.Redefines(step, named, conflict);
             return;
         }
 

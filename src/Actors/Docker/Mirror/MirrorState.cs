@@ -19,6 +19,9 @@ internal sealed record MirrorState
     /// <summary>Engine networks that use our network or IPAM driver and are not the sole copy of an open network.</summary>
     public ImmutableSortedSet<string> Unsettled { get; private init; } = s_noIds;
 
+    /// <summary>Engine networks that show a subnet which their mesh network does not have.</summary>
+    public ImmutableSortedSet<string> Stale { get; private init; } = s_noIds;
+
     /// <summary>The mesh's open networks that no network of the engine is bound to.</summary>
     public ImmutableSortedSet<NetworkId> Unbound { get; private init; } = [];
 
@@ -73,7 +76,8 @@ internal sealed record MirrorState
 
     /// <summary>Replaces the engine's networks.</summary>
     public MirrorState With(ImmutableArray<EngineNetwork> networks) => networks.Aggregate(
-        this with { Engine = Engine.Clear(), EngineByName = EngineByName.Clear(), Unsettled = s_noIds }, (state, network) => state.With(network.Id, network));
+        this with { Engine = Engine.Clear(), EngineByName = EngineByName.Clear(), Unsettled = s_noIds, Stale = s_noIds },
+        (state, network) => state.With(network.Id, network));
 
     /// <param name="network">Null: the engine no longer has it.</param>
     public MirrorState With(string engineId, EngineNetwork? network) => (this with
@@ -88,8 +92,21 @@ internal sealed record MirrorState
         return CopiesOf(id).Aggregate(this with { Unbound = isUnbound ? Unbound.Add(id) : Unbound.Remove(id) }, (state, copy) => state.Evaluate(copy));
     }
 
-    private MirrorState Evaluate(string engineId) =>
-        this with { Unsettled = Engine.GetValueOrDefault(engineId) is { } engine && !IsSettled(engine) ? Unsettled.Add(engineId) : Unsettled.Remove(engineId) };
+    private MirrorState Evaluate(string engineId)
+    {
+        EngineNetwork? engine = Engine.GetValueOrDefault(engineId);
+        return this with
+        {
+            Unsettled = engine is not null && !IsSettled(engine) ? Unsettled.Add(engineId) : Unsettled.Remove(engineId),
+            Stale = engine is not null && IsStale(engine) ? Stale.Add(engineId) : Stale.Remove(engineId),
+        };
+    }
+
+    private bool IsStale(EngineNetwork engine) =>
+        View is not null
+        && View.Bindings.TryGetValue(engine.Id, out NetworkId id)
+        && View.Networks.TryGetValue(id, out NetworkView? network)
+        && MirroredNetworks.PrefixesOf(engine).Except(network.Record.Prefixes).Any();
 
     private bool IsSettled(EngineNetwork engine)
     {

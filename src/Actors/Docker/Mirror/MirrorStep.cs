@@ -55,6 +55,8 @@ public abstract record MirrorStep
     /// <param name="Outcome">The consequence, reported afterwards.</param>
     public sealed record Evict(EngineNetwork Engine, string Cause, string Outcome) : MirrorStep
     {
+        public bool HasLostName { get; init; }
+
         public override string Key => KeyOf(Engine.Id);
 
         public override string Name => Engine.Name;
@@ -96,6 +98,9 @@ public abstract record MirrorStep
 
 /// <summary>The engine's calls for the network will be recognised.</summary>
 internal sealed record MirrorExpected(MirrorStep.Create Step);
+
+/// <summary>The engine's network can be removed.</summary>
+internal sealed record MirrorRetired(MirrorStep Step, string EngineNetworkId);
 
 /// <param name="Conflict">See <see cref="NetworkBound.Conflict"/>.</param>
 internal sealed record MirrorDone(MirrorStep Step, string? Conflict = null);

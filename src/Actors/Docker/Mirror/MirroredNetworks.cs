@@ -23,6 +23,23 @@ internal static class MirroredNetworks
             ? network
             : null;
 
+    /// <summary>Whether an open mesh network has an unbound engine network's name, or overlaps its subnets.</summary>
+    public static bool HasLost(MeshView view, EngineNetwork engine) => Rival(view, engine) is not null
+        || view.Networks.Values.WhereOpen().SelectMany(network => network.Record.Prefixes).Any(
+            taken => PrefixesOf(engine).Any(own => own.Contains(taken.BaseAddress) || taken.Contains(own.BaseAddress)));
+
+    /// <summary>The subnets that the engine shows and uses, without placeholders such as 0.0.0.0/26.</summary>
+    public static IEnumerable<IPNetwork> PrefixesOf(EngineNetwork engine)
+    {
+        foreach (string text in engine.Subnets.Where(subnet => engine.EnablesIpv6 || !IsIpv6(subnet)))
+        {
+            if (IPNetwork.TryParse(text, out IPNetwork subnet) && subnet.BaseAddress.GetAddressBytes()[0] != 0)
+            {
+                yield return subnet;
+            }
+        }
+    }
+
     /// <summary>Whether an unbound engine network is a copy of this mesh network. The engine stores no mesh id, but name and subnet together are unique in the mesh.</summary>
     public static bool IsCopy(EngineNetwork engine, NetworkView network) =>
         network.Record.Name == engine.Name

@@ -11,8 +11,7 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// </summary>
 /// <remarks>Pure: takes views, lists and results of steps, gives steps.</remarks>
 /// <param name="queue">Limits the steps that run at once, and delays their retries.</param>
-/// <param name="redefinitionWindow">See <see cref="DockerOptions.RedefinitionWindow"/>.</param>
-public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.None, TimeSpan redefinitionWindow = default)
+public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.None)
 {
     /// <summary>A host that joins a large mesh lacks thousands of networks at first.</summary>
     private const int MissingReportedMax = 8;
@@ -27,42 +26,32 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
 
     /// <summary>User-created networks that redefine one that is still in use, by engine id. They keep the name, so that no container starts on the old definition.</summary>
     private readonly SortedDictionary<string, Redefinition> _redefinitions = new(StringComparer.Ordinal);
-    private readonly UserRemovals _removals = new(redefinitionWindow);
+
+    /// <summary>The mirrors that this daemon has created, by engine id.</summary>
+    private readonly SortedDictionary<string, NetworkId> _mirrors = new(StringComparer.Ordinal);
     private MirrorState _state = new();
     private TimeSpan _now;
 
-    /// <summary>When the next step that has failed or is held back may begin; null if none is waiting.</summary>
-    public TimeSpan? NextAttempt =>
-        _redefinitions.Values.Select(waiting => waiting.NotBefore).Append(_removals.NextEnd(_now)).Append(queue.NextRetry(_now)).Where(at => at > _now).Min();
+    /// <summary>When the next step that has failed may begin; null if none is waiting.</summary>
+    public TimeSpan? NextAttempt => queue.NextRetry(_now);
 
     /// <summary>The failed steps, and the networks that the engine lacks although no step has failed.</summary>
     public IEnumerable<Problem> Problems => _attempts.Values.Select(attempt => attempt.Problem).OfType<Problem>().Concat(
         from id in _state.Unbound.Take(MissingReportedMax)
         let name = _state.View!.Networks[id].Record.Name
         where _attempts.GetValueOrDefault(MirrorStep.KeyOf(id))?.Problem is null && !_state.EngineNamed(name).Any(engine => engine.Driver == EngineNames.Driver)
-        select DockerProblems.NetworkMissing.Raise(name, name)).Concat(_redefinitions.Values.Where(waiting => waiting.NotBefore is null).Select(waiting => waiting.Problem));
+        select DockerProblems.NetworkMissing.Raise(name, name))
+        .Concat(_redefinitions.Values.Select(waiting => waiting.Problem))
+        .Concat(_state.Stale.Take(MissingReportedMax).Select(StaleSubnet));
 
-    /// <summary>Sets the time of the observations that follow.</summary>
-    public void AdvanceTo(TimeSpan now) => _now = now;
-
-    public void Observe(MeshView view)
-    {
-        foreach (string engineId in _state.View is { } last ? view.Bindings.KeysChangedSince(last.Bindings, (former, now) => former == now) : [])
-        {
-            NoteRemoval(engineId);
-        }
-
-        _state = _state.With(view);
-    }
-
-    /// <summary>Takes an event about containers.</summary>
-    public void Observe(EngineEvent happened) => _removals.Observe(happened, _now);
+    public void Observe(MeshView view) => _state = _state.With(view);
 
     /// <summary>False if the view changes only endpoints, as any container start does, and no step is pending.</summary>
     public bool HasRelevantChange(MeshView view) =>
         _state.View is not { } last
         || _attempts.Count + _reported.Count + _losers.Count + _state.Unsettled.Count > 0
         || !ReferenceEquals(view.Bindings, last.Bindings)
+        || !ReferenceEquals(view.Withheld, last.Withheld)
         || view.Networks.Count != last.Networks.Count
         || view.Networks.KeysChangedSince(
             last.Networks,
@@ -85,8 +74,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         _losers.Remove(engineNetworkId);
         _reported.Remove(engineNetworkId);
         _redefinitions.Remove(engineNetworkId);
-        NoteRemoval(engineNetworkId);
-        _removals.End(engineNetworkId, _now);
+        _mirrors.Remove(engineNetworkId);
         if (!_state.Engine.ContainsKey(engineNetworkId))
         {
             return;
@@ -106,16 +94,15 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
     {
         Array.ForEach([.. _attempts.Keys], End);
         _redefinitions.Clear();
-        _removals.Interrupt();
     }
 
     /// <summary>The mesh has kept an announced network back, because it redefines one that is in use.</summary>
-    public void Redefines(MirrorStep.Announce step, string reason)
+    public void Redefines(MirrorStep step, EngineNetwork engine, string reason)
     {
         End(step.Key);
-        if (_state.Engine.ContainsKey(step.Engine.Id))
+        if (_state.Engine.ContainsKey(engine.Id))
         {
-            _redefinitions[step.Engine.Id] = new(Rival(_state.View!, step.Engine)?.Id, DockerProblems.NetworkRedefined.Raise(step.Name, (network: step.Name, error: reason)));
+            _redefinitions[engine.Id] = new(Rival(_state.View!, engine)?.Id, DockerProblems.NetworkRedefined.Raise(step.Name, (network: step.Name, error: reason)));
         }
     }
 
@@ -187,10 +174,25 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         }
     }
 
+    /// <summary>The mesh expects a mirror. A user may have created the network while it was asked.</summary>
+    /// <returns>Whether the mirror is still to be created.</returns>
+    public bool Expected(MirrorStep.Create step)
+    {
+        if (!_attempts.TryGetValue(step.Key, out Attempt? attempt) || CreationOf(step.Network) is null)
+        {
+            End(step.Key);
+            return false;
+        }
+
+        attempt.Sent = step;
+        return true;
+    }
+
     /// <summary>Records a created network before a listing or a view shows it.</summary>
     public void Created(MirrorStep.Create step, string engineNetworkId)
     {
         End(step.Key);
+        _mirrors[engineNetworkId] = step.Network;
         Appeared(new(
             engineNetworkId, step.Spec.Name, EngineNames.Driver, EngineNames.Driver, step.Spec.Internal,
             step.Spec.Ipv4Subnets, [step.Spec.Gateway, .. step.Spec.Further.Select(part => part.Gateway)],
@@ -202,11 +204,10 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
 
     public void Failed(MirrorStep step, string reason, TimeSpan now)
     {
-        if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && Rival(view, loser) is { } winner)
+        if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && HasLost(view, loser))
         {
-            // Another network owns the name, so a retry cannot help. The next step discards this one.
+            // Another network owns the name or the subnet, so a retry cannot help. The next step discards this one.
             _losers[loser.Id] = reason;
-            _removals.Release(winner.Id);
             End(step.Key);
             return;
         }
@@ -216,6 +217,13 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
             return;
         }
 
+        if (step is MirrorStep.Remove remove)
+        {
+            // A container needs it, so it is announced like a user's if it has no binding.
+            _mirrors.Remove(remove.Engine.Id);
+        }
+
+        attempt.Sent = null;
         attempt.Problem = step.Failure(reason, ForeignNetworkNamed(step.Name));
         queue.Failed(step.Key, now);
         attempt.Running = null;
@@ -253,43 +261,26 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
 
     private MirrorStep.Create? CreationOf(NetworkId id)
     {
-        if (!_state.Unbound.Contains(id) || _removals.Holds(id, _now))
+        if (!_state.Unbound.Contains(id) || _state.View!.Withheld.Contains(id))
         {
             return null;
         }
 
         NetworkView network = _state.View!.Networks[id];
-        bool isThere = _state.EngineNamed(network.Record.Name)
-            .Any(engine => engine.Driver == EngineNames.Driver && !_state.View.Bindings.ContainsKey(engine.Id)
-                && (IsCopy(engine, network) || _redefinitions.ContainsKey(engine.Id) || _removals.IsRecent(id, _now)));
+        bool isThere = _state.EngineNamed(network.Record.Name).Any(engine => engine.Driver == EngineNames.Driver);
         return isThere ? null : new(id, Spec(network));
     }
 
-    /// <summary>A bound network is leaving the engine. Unless that is one of our own steps, a user is removing it.</summary>
-    private void NoteRemoval(string engineId)
-    {
-        if (_state.Engine.TryGetValue(engineId, out EngineNetwork? engine) && _state.View?.Bindings.TryGetValue(engineId, out NetworkId id) == true
-            && !_state.Unsettled.Contains(engineId))
-        {
-            _removals.Begin(id, engine, _now);
-        }
-    }
-
-    /// <summary>
-    /// A redefinition is announced again a little after the old network has gone, because whoever removed that may be creating the new one too. Once that exists,
-    /// there is nothing to wait for.
-    /// </summary>
+    /// <summary>A redefinition is over, or has another reason, once the old network has gone.</summary>
     private void ReviewRedefinitions(MeshView view)
     {
         foreach ((string id, Redefinition waiting) in _redefinitions.ToArray())
         {
-            if (!_state.Engine.TryGetValue(id, out EngineNetwork? engine) || waiting.NotBefore <= _now || (Rival(view, engine) is { } rival && rival.Id != waiting.Old))
+            if (!_state.Engine.TryGetValue(id, out EngineNetwork? engine)
+                || view.Bindings.ContainsKey(id)
+                || Rival(view, engine)?.Id != waiting.Old)
             {
                 _redefinitions.Remove(id);
-            }
-            else if (waiting.NotBefore is null && Rival(view, engine) is null)
-            {
-                _redefinitions[id] = waiting with { NotBefore = _now + redefinitionWindow };
             }
         }
     }
@@ -311,6 +302,12 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
 
     private MirrorStep? StepFor(MeshView view, EngineNetwork engine)
     {
+        if (_attempts.Values.Any(attempt => attempt.Sent?.Name == engine.Name))
+        {
+            // Only the engine's answer tells whether this is the mirror or a user's network.
+            return null;
+        }
+
         bool isBound = view.Bindings.TryGetValue(engine.Id, out NetworkId id);
         if (isBound && view.Networks.TryGetValue(id, out NetworkView? known))
         {
@@ -331,10 +328,16 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         {
             return new MirrorStep.Remove(engine);
         }
+        if (_mirrors.TryGetValue(engine.Id, out NetworkId mirrored)
+            && view.Networks.GetValueOrDefault(mirrored) is not { Closing: false })
+        {
+            // The network was removed while its mirror was being created, and must not be announced as a new one.
+            return new MirrorStep.Remove(engine);
+        }
         if (_state.OriginalOf(engine) is { } original)
         {
             // The engine may have crashed while removing a network whose removal was refused, and now have both it and the new mirror.
-            return _state.CopiesOf(original.Id).IsEmpty ? new MirrorStep.Rebind(engine, original.Id)
+            return _state.CopiesOf(original.Id).All(IsIdleMirror) ? new MirrorStep.Rebind(engine, original.Id)
                 : IsSurplus(original, engine, _ => true) ? Twice(engine)
                 : null;
         }
@@ -342,7 +345,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         {
             return new MirrorStep.Discard(engine, unfit);
         }
-        return _losers.TryGetValue(engine.Id, out string? reason) && Rival(view, engine) is not null
+        return _losers.TryGetValue(engine.Id, out string? reason) && HasLost(view, engine)
             ? new MirrorStep.Discard(engine, reason)
             : new MirrorStep.Announce(engine);
     }
@@ -361,13 +364,32 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         if (network.NameLoses && !network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self))
         {
             return new(
-                engine, $"network {engine.Name} was created on two hosts at once", "this host had no containers on its copy and now uses the other one");
+                engine, $"network {engine.Name} was created on two hosts at once", "this host had no containers on its copy and now uses the other one")
+            {
+                HasLostName = true,
+            };
         }
 
         // The engine may complete a creation that timed out here, after a retry has succeeded.
-        return IsSurplus(network, engine, other => !other.Attachments.IsEmpty || string.CompareOrdinal(other.Id, engine.Id) < 0)
+        return IsSurplus(network, engine, other => !other.Attachments.IsEmpty || IsPreferred(other.Id, engine.Id))
             ? Twice(engine)
             : null;
+    }
+
+    /// <summary>Docker has given the id of a user's network to that user, so the mirror gives way.</summary>
+    private bool IsPreferred(string one, string other) => _mirrors.ContainsKey(one) == _mirrors.ContainsKey(other)
+        ? string.CompareOrdinal(one, other) < 0
+        : _mirrors.ContainsKey(other);
+
+    private bool IsIdleMirror(string engineId) =>
+        _mirrors.ContainsKey(engineId) && _state.Engine.GetValueOrDefault(engineId) is { Attachments.IsEmpty: true };
+
+    private Problem StaleSubnet(string engineId)
+    {
+        EngineNetwork engine = _state.Engine[engineId];
+        string subnets = _state.View!.Networks[_state.View.Bindings[engineId]].Record.Subnets;
+        string shown = string.Join(", ", engine.Subnets);
+        return DockerProblems.StaleSubnet.Raise(engine.Name, (network: engine.Name, subnets, shown));
     }
 
     /// <summary>True if it has no containers and the mesh knows another copy that <paramref name="stays"/>.</summary>
@@ -382,8 +404,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
     private EngineNetwork? ForeignNetworkNamed(string name) => _state.EngineNamed(name).FirstOrDefault(network => network.Driver != EngineNames.Driver);
 
     /// <param name="Old">The network that has its name.</param>
-    /// <param name="NotBefore">When it is announced again; null while the old network is open.</param>
-    private sealed record Redefinition(NetworkId? Old, Problem Problem, TimeSpan? NotBefore = null);
+    private sealed record Redefinition(NetworkId? Old, Problem Problem);
 
     private sealed class Attempt(Func<MirrorStep?> wanted)
     {
@@ -391,6 +412,9 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         public Func<MirrorStep?> Wanted { get; } = wanted;
 
         public MirrorStep? Running { get; set; }
+
+        /// <summary>The creation that the engine is working on.</summary>
+        public MirrorStep.Create? Sent { get; set; }
 
         public Problem? Problem { get; set; }
     }

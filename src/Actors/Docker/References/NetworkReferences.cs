@@ -69,8 +69,11 @@ public sealed class NetworkReferences
         }
     }
 
+    /// <summary>A pruned network loses its binding, and is mirrored again, before Docker reports its end.</summary>
     private bool IsDangling(EngineReference reference) =>
-        reference.NetworkId.Length > 0 && !_networks.ContainsKey(reference.NetworkId) && !_view.Bindings.ContainsKey(reference.NetworkId);
+        reference.NetworkId.Length > 0
+        && _networks.GetValueOrDefault(reference.NetworkId) is null or { Driver: EngineNames.Driver }
+        && !_view.Bindings.ContainsKey(reference.NetworkId);
 
     /// <summary>The container's networks, each with its static address, if any.</summary>
     private IEnumerable<(NetworkId Network, uint? Fixed)> NetworksOf(EngineContainer container)
