@@ -19,6 +19,9 @@ public interface IEngine
     /// <summary>All containers, those that do not run included. Takes no lock.</summary>
     Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken);
 
+    /// <summary>The containers that have never run. Takes no lock.</summary>
+    Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken);
+
     /// <summary>One row of the list; null when there is no such container. Takes no lock.</summary>
     Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken);
 

@@ -1,14 +1,18 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Revive;
 
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
 /// Handles one IpamDriver.RequestAddress. A restarted container should get its previous address, never another's. Docker 29 names the requesting container. Earlier
 /// engines do not, but have mounted its file system and hold its lock, which blocks inspection. If exactly one candidate is in that state, it is the requester; otherwise
-/// the request is anonymous and gets an unused address.
+/// the request is anonymous and gets an unused address. A new container is identified only if it has the name of one
+/// that has ended, whose address it then gets (ADR 34).
 /// </summary>
+/// <param name="probe">Null while the daemon is connected to the engine.</param>
 internal sealed class AddressRequestActor(
-    MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller)
+    MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller,
+    EngineProbe? probe)
     : RequestActor(options.Timeout)
 {
     /// <limit of="Containers" beyond="the others get a new address">Stopped containers per network that are recognised at a restart, before Docker 29 on vfs, btrfs or zfs</limit>
@@ -34,7 +38,7 @@ internal sealed class AddressRequestActor(
 
     private void OnFormer(FormerContainers former)
     {
-        if (former.Containers.IsEmpty || former.Named.Length > 0)
+        if ((former.Containers.IsEmpty && (former.Names.IsEmpty || request.Name.Length > 0)) || former.Named.Length > 0)
         {
             ForwardToMesh(former.Named);
         }
@@ -45,20 +49,89 @@ internal sealed class AddressRequestActor(
         }
         else
         {
-            FindStarting(former.Containers, starting => OnStarting(starting, former.EngineNetworkId));
+            FindStarting(former.Containers, starting => OnStarting(starting, former));
         }
     }
 
-    private void OnStarting(ImmutableArray<string> former, string network)
+    private void OnStarting(ImmutableArray<string> starting, FormerContainers former)
     {
-        if (former is not [var only])
+        if (starting is [var only])
+        {
+            // The API of a starting dockerd does not respond, so no new container can have been created either.
+            LookUp(ListOthersAsync(former.EngineNetworkId, only), others =>
+                FindStarting(others, rivals => ForwardToMesh(rivals.IsEmpty ? only : "")));
+        }
+        else if (!starting.IsEmpty && probe is not null)
+        {
+            PutOffIfEngineStarts(probe);
+        }
+        else if (starting.IsEmpty && !former.Names.IsEmpty && probe?.Answered.IsCompleted != false)
+        {
+            FindSuccessor(former);
+        }
+        else
         {
             ForwardToMesh("");
-            return;
         }
+    }
 
-        // The API of a starting dockerd does not respond, so no new container can have been created either.
-        LookUp(ListOthersAsync(network, only), others => FindStarting(others, starting => ForwardToMesh(starting.IsEmpty ? only : "")));
+    /// <summary>
+    /// A starting dockerd starts all containers with a restart policy at once, and no user waits for them. Refused,
+    /// they are started one at a time by <see cref="ReviveActor"/>, and each gets its own address.
+    /// </summary>
+    private void PutOffIfEngineStarts(EngineProbe asked)
+    {
+        TimeSpan left = asked.Deadline - Context.System.Scheduler.MonotonicClock;
+        asked.Answered.PipeTo(NextReply);
+        Await<bool>("the engine", Decide, _ => Decide(false), left > _options.LockProbe ? left : _options.LockProbe);
+
+        void Decide(bool hasAnswered)
+        {
+            if (hasAnswered)
+            {
+                ForwardToMesh("");
+            }
+            else
+            {
+                Fail(ReviveActor.PutOff);
+            }
+        }
+    }
+
+    private void FindSuccessor(FormerContainers former)
+    {
+        ListNewAsync(former).PipeTo(NextReply);
+        Await<EngineContainer[]>("the engine", OnListed, _ => ForwardToMesh(""), _options.StartProbe);
+
+        void OnListed(EngineContainer[] all) => FindMounted([.. all.Select(one => one.Id)], mounted =>
+        {
+            if (mounted.Length > 1)
+            {
+                FindLocked(mounted, locked => Forward(all, locked));
+            }
+            else
+            {
+                Forward(all, mounted);
+            }
+        });
+
+        void Forward(EngineContainer[] all, ImmutableArray<string> starting)
+        {
+            EngineContainer? asker = starting is [var only] ? all.First(one => one.Id == only) : null;
+            ForwardToMesh(asker?.Id ?? "", asker?.Name);
+        }
+    }
+
+    /// <summary>The new containers that need an address on the network; none unless one has a predecessor.</summary>
+    private async Task<EngineContainer[]> ListNewAsync(FormerContainers former)
+    {
+        CancellationToken token = _probes.Token;
+        ImmutableArray<EngineContainer> all = await engine.ListNewContainersAsync(token);
+        return former.EngineNetworkId.Length > 0
+            && all.Any(one => former.Names.Contains(one.Name))
+            && await engine.InspectNetworkAsync(former.EngineNetworkId, token) is { } network
+                ? [.. all.Where(one => NeedsAddress(one, network))]
+                : [];
     }
 
     private async Task<ImmutableArray<string>> FindNamedAsync() =>
@@ -86,10 +159,19 @@ internal sealed class AddressRequestActor(
         Await<Found>("the engine", found => then(found.Containers), _ => then([]), _options.LookUp);
     }
 
-    private void FindStarting(ImmutableArray<string> containers, Action<ImmutableArray<string>> then)
+    private void FindStarting(ImmutableArray<string> containers, Action<ImmutableArray<string>> then) =>
+        FindMounted(containers, mounted => FindLocked(mounted, then));
+
+    private void FindMounted(ImmutableArray<string> containers, Action<ImmutableArray<string>> then)
     {
+        if (containers.IsEmpty)
+        {
+            then([]);
+            return;
+        }
+
         processes.FindMountedAsync(containers, _probes.Token).PipeTo(NextReply, success: mounted => new Found(mounted));
-        Await<Found>("the host's mounts", mounted => FindLocked(mounted.Containers, then), _ => ForwardToMesh(""));
+        Await<Found>("the host's mounts", mounted => then(mounted.Containers), _ => ForwardToMesh(""));
     }
 
     /// <summary>A container that can be inspected is not starting. A failed inspection proves nothing.</summary>
@@ -130,9 +212,9 @@ internal sealed class AddressRequestActor(
     }
 
     /// <summary>The mesh replies to the caller directly, because it may have to ask other hosts first.</summary>
-    private void ForwardToMesh(string container)
+    private void ForwardToMesh(string container, string? name = null)
     {
-        mesh.Mesh.Tell(request with { Container = container }, caller);
+        mesh.Mesh.Tell(request with { Container = container, Name = name ?? request.Name }, caller);
         Finish();
     }
 

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.MeshNode;
 
@@ -16,6 +17,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private readonly PluginOptions _options;
     private readonly ILoggingAdapter _log;
     private MeshView? _view;
+    private bool _isEngineConnected;
+    private EngineProbe? _probe;
 
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
     private object? _meshState;
@@ -39,6 +42,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
     }
 
@@ -98,6 +102,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             Stash.UnstashAll();
         });
         Receive<MeshView>(view => _view = view);
+        Receive<RunningContainers>(running => { _isEngineConnected = !running.IsStale; });
     }
 
     /// <summary>
@@ -135,7 +140,19 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Identify(MeshActors mesh, RequestAddress request)
     {
         IActorRef caller = Sender;
-        Context.ActorOf(PropsFactory.Create(() => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller)));
+        EngineProbe? probe = _isEngineConnected ? null : Probe();
+        Context.ActorOf(PropsFactory.Create(
+            () => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller, probe)));
+    }
+
+    private EngineProbe Probe()
+    {
+        if (_probe is not { Answered.IsCompleted: false })
+        {
+            _probe = EngineProbe.Start(_engine, Context.System.Scheduler.MonotonicClock + _options.StartProbe);
+        }
+
+        return _probe;
     }
 
     private void Bind(MeshActors mesh, BindAddress bind)

@@ -57,6 +57,9 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         await engine.Networks.ConnectNetworkAsync(Segment(networkId), connection, cancellationToken);
     });
 
+    public Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken) =>
+        ListAsync(Filter("status", "created"), cancellationToken);
+
     public Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken) => Call(async () =>
         EngineRecords.Present(await engine.Networks.ListNetworksAsync(null, cancellationToken))
             .Select(EngineRecords.From).ToImmutableArray());

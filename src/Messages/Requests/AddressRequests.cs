@@ -28,7 +28,7 @@ public sealed record ReleasePool(string PoolId) : IMeshRequest;
 /// <param name="Container">The engine's id of the container that it is for; empty if unknown.</param>
 public sealed record RequestAddress(string PoolId, uint? Address, bool ForGateway, string Container = "") : IMeshRequest
 {
-    /// <summary>The container's name, which Docker sends since version 29; else empty.</summary>
+    /// <summary>The container's name, which Docker sends since version 29; empty if unknown.</summary>
     public string Name { get; init; } = "";
 }
 
@@ -60,6 +60,9 @@ public sealed record GetFormerContainers(string PoolId, string Name = "") : IMes
 /// <param name="Containers">Their ids: first those whose addresses are still in the hold time, in order of release.</param>
 public sealed record FormerContainers(ImmutableArray<string> Containers)
 {
+    /// <summary>The names of ended containers whose addresses a successor would get.</summary>
+    public ImmutableArray<string> Names { get; init; } = [];
+
     /// <summary>The container that had the requested name; empty if none did.</summary>
     public string Named { get; init; } = "";
 

@@ -215,7 +215,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
 
         AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
-        addresses.Reserve(network.Id, allocator, asked.Address, new(asked.ContainerId, ByLabel: true), (address, reason) =>
+        addresses.Reserve(network.Id, allocator, asked.Address, new(asked.ContainerId, ByLabel: true, asked.Name), (address, reason) =>
         {
             if (address is not { } granted)
             {

@@ -39,7 +39,7 @@ public sealed class AddressService(
                 _firsts.Forget(id);
             }
 
-            Reserve(id, allocator, asked.Address, new(asked.Container, ByLabel: false), (address, reason) =>
+            Reserve(id, allocator, asked.Address, new(asked.Container, ByLabel: false, asked.Name), (address, reason) =>
             {
                 if (address is { } found)
                 {
@@ -75,7 +75,11 @@ public sealed class AddressService(
         (string Container, uint Address, bool ByLabel, string Name)[] former = [.. allocator.Former().Where(one => !one.ByLabel)];
         context.Outbox.Reply(request, new FormerContainers([.. former.Select(one => one.Container)])
         {
-            Named = former.Where(one => asked.Name.Length > 0 && one.Name == asked.Name).Select(one => one.Container).FirstOrDefault(""),
+            Names = [.. allocator.Predecessors.Names],
+
+            // Under a policy, the name alone must not pass a successor off as the same container.
+            Named = former.Where(one => asked.Name.Length > 0 && one.Name == asked.Name && !PolicyHosts(id).Any())
+                .Select(one => one.Container).FirstOrDefault(""),
             EngineNetworkId = networks.Bound.FirstOrDefault(binding => binding.Network == id)?.EngineNetworkId ?? "",
         });
     }
@@ -158,6 +162,10 @@ public sealed class AddressService(
             allocator.Reserve(former, context.Now, tenant.Container, tenant.ByLabel);
             done(former, "");
         }
+        else if (allocator.PredecessorOf(tenant.Name ?? "") is { } inherited)
+        {
+            Inherit(id, allocator, inherited, tenant, done);
+        }
         else if (allocator.FindFree() is { } free)
         {
             allocator.ResumeAfter(free);
@@ -203,6 +211,41 @@ public sealed class AddressService(
                 _ => $"address {text} is reserved on {self} for a container that is starting",
             };
     }
+
+    /// <summary>
+    /// A policy admits the predecessor's address until its host has heard of that container's end, and the successor
+    /// may have other labels. If such a host does not confirm, the successor gets another address.
+    /// </summary>
+    private void Inherit(
+        NetworkId id, AddressAllocator allocator, uint address, Tenant tenant, Action<uint?, string> done)
+    {
+        SortedSet<NodeId> unaware = [.. PolicyHosts(id)];
+        if (unaware.Count == 0)
+        {
+            GoOn();
+            return;
+        }
+
+        context.Acknowledgements.Await(context.Self, context.Replicas.Own.Watermark, context.Now, GoOn, holders =>
+        {
+            unaware.ExceptWith(holders);
+            return true;
+        });
+
+        void GoOn()
+        {
+            bool inherits = unaware.Count == 0
+                && allocator.PredecessorOf(tenant.Name!) == address
+                && context.Table.SetAside(id).All(vip => vip.Address != address);
+            ReserveLater(id, allocator, inherits ? address : null, tenant with { Name = null }, done);
+        }
+    }
+
+    /// <summary>The other hosts that admit containers of a network by name.</summary>
+    private IEnumerable<NodeId> PolicyHosts(NetworkId id) =>
+        from endpoint in context.Table.Endpoints(id).All.Values
+        where endpoint.Owner != context.Self && endpoint.Record.Allow?.Any(rule => rule.From.Length > 0) == true
+        select endpoint.Owner;
 
     private void KeepFixed(NetworkId id, AddressAllocator allocator)
     {
@@ -332,4 +375,5 @@ public sealed class AddressService(
 
 /// <summary>The container that an address is for.</summary>
 /// <param name="Container">Its id in the engine; empty if unknown.</param>
-public readonly record struct Tenant(string Container, bool ByLabel);
+/// <param name="Name">Null or empty if unknown.</param>
+public readonly record struct Tenant(string Container, bool ByLabel, string? Name = null);

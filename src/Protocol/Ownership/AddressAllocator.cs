@@ -50,6 +50,8 @@ public sealed class AddressAllocator
     /// <summary>Some addresses are outside the dynamic ranges, and available only on request.</summary>
     public bool IsLimited => Range != Subnet || _further.Any(further => further.Range is not null);
 
+    public Predecessors Predecessors { get; } = new();
+
     public uint Gateway { get; private set; }
 
     public IReadOnlyDictionary<uint, AddressState> States => _states;
@@ -184,11 +186,21 @@ public sealed class AddressAllocator
     public uint? FormerOf(string container) =>
         container.Length == 0 ? null : Former().Where(former => former.Container == container).Select(former => (uint?)former.Address).FirstOrDefault();
 
+    /// <summary>The address of the last container of this name, if still vacant.</summary>
+    public uint? PredecessorOf(string name) =>
+        Predecessors.AddressOf(name) is { } address
+        && IsVacant(address)
+        && !_free.Fixed.Contains(address)
+        && Ranges.Any(range => range.Contains(address))
+            ? address
+            : null;
+
     /// <param name="container">The container's id, if known.</param>
     /// <param name="byLabel">It is attached by its label: Docker knows nothing of the address.</param>
     public void Reserve(uint address, TimeSpan now, string container = "", bool byLabel = false)
     {
         _released.Remove(address);
+        Predecessors.Remove(address);
         Set(address, new(AddressPhase.Reserved, default, now + _settings.ReservationTimeout, container, byLabel));
     }
 
@@ -204,6 +216,7 @@ public sealed class AddressAllocator
         (string former, bool byLabel) = State(address) is { } state ? (state.Container, state.ByLabel) : ("", false);
         former = container.Length > 0 ? container : former;
         Forget(former);
+        Predecessors.Add(name, address);
         Set(address, new(AddressPhase.Held, default, now + _settings.HoldTime, former, byLabel) { Name = name });
         _nextHoldEnd = now + _settings.HoldTime < _nextHoldEnd ? now + _settings.HoldTime : _nextHoldEnd;
     }
@@ -224,7 +237,7 @@ public sealed class AddressAllocator
             }
             else if (state.Phase == AddressPhase.Held)
             {
-                Set(address, state with { Container = "", Name = "" });
+                Set(address, state with { Container = "" });
             }
         }
     }
@@ -268,6 +281,7 @@ public sealed class AddressAllocator
     {
         TimeSpan until = now + (state.Phase == AddressPhase.Held ? _settings.HoldTime : _settings.ReservationTimeout);
         _states[address] = state with { Until = until };
+        Predecessors.Add(state.Name, address);
         _free.Use(Block.Single(address));
     }
 

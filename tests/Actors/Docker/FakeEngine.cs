@@ -173,6 +173,9 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
             return id;
         });
 
+    public Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(Containers.Where(container => container.IsNewOrRemoved).ToImmutableArray());
+
     public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) =>

@@ -140,6 +140,33 @@ public sealed class Resting_addresses
         Assert.Empty(_cluster.Ask<FormerContainers>(0, new GetFormerContainers(id.ToString())).Containers);
     }
 
+    [Theory]
+    [InlineData(false, true, true)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void A_successor_inherits_unless_a_policy_may_still_admit_its_predecessor(
+        bool hasPolicy, bool isCut, bool inherits)
+    {
+        NetworkId id = _cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        uint former = Assert.IsType<EndpointBound>(_cluster.Run(0, id, "demo", "web")).Address;
+        _cluster.Ask<EndpointBound>(1, new AttachContainer("demo", new(9), "db", "container-db", [], null)
+        {
+            Allow = hasPolicy ? [AllowRule.Everything with { From = "trusted" }] : null,
+        });
+        if (isCut)
+        {
+            _cluster.CutBetween([1], [.. Enumerable.Range(0, _cluster.Nodes.Count).Where(host => host != 1)]);
+        }
+
+        End(0, "web");
+        _cluster.Ask<Acknowledged>(0, new ForgetContainer("container-web"));
+        _cluster.Pass(TimeSpan.FromMinutes(5));
+        long start = _cluster.Send(0, new RequestAddress(id.ToString(), null, false, "successor") { Name = "web" });
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(inherits, Assert.IsType<AddressGranted>(_cluster.Answer(start)).Address == former);
+    }
+
     [Fact]
     public void The_report_shows_on_all_hosts_what_rests()
     {

@@ -50,6 +50,10 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken) =>
         AsApi(engine.CreateNetworkAsync(network));
 
+    public Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken) =>
+        Answer(() => engine.Containers.Values.Select(Row)
+            .Where(container => container.IsNewOrRemoved).ToImmutableArray());
+
     public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Answer(() => engine.IsPruning);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => AsApi(RemoveAsync(id));

@@ -10,7 +10,7 @@ internal sealed class RetireRequestActor(
 {
     protected override void Begin() => Ask<Acknowledged>(mesh, new RetireNetwork(network.Id), _ =>
     {
-        engine.ListContainersAsync(CancellationToken.None).PipeTo(NextReply);
+        engine.ListNewContainersAsync(CancellationToken.None).PipeTo(NextReply);
         Await<ImmutableArray<EngineContainer>>("the engine", OnListed);
     });
 
@@ -28,8 +28,8 @@ internal sealed class RetireRequestActor(
         }
     }
 
-    private bool IsWaiting(EngineContainer container) => container.IsNewOrRemoved
-        && container.References.Any(one => one.NetworkName == network.Name || one.NetworkName == network.Id);
+    private bool IsWaiting(EngineContainer container) =>
+        container.References.Any(one => one.NetworkName == network.Name || one.NetworkName == network.Id);
 
     private void End(object outcome)
     {

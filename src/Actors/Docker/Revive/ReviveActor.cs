@@ -6,6 +6,9 @@ namespace MeshNet.Actors.Docker.Revive;
 /// </summary>
 internal sealed class ReviveActor : WorkQueueActor
 {
+    /// <summary>The plugin's refusal of a start that is left to this actor on purpose.</summary>
+    public const string PutOff = "meshnet starts this container once Docker is up, so that it keeps its address";
+
     private const int QuietFailures = 5;
 
     /// <summary>Docker's prefix for errors from a network or IPAM plugin.</summary>
@@ -151,6 +154,11 @@ internal sealed class ReviveActor : WorkQueueActor
         try
         {
             await _engine.StartContainerAsync(container.Id, CancellationToken.None);
+            if (container.StartError.Contains(PutOff, StringComparison.Ordinal))
+            {
+                return new(container.Id, Failed: false, Seen: false, Notice: null) { MayRestart = true };
+            }
+
             return new(container.Id, Failed: false, Seen: true, DockerProblems.Revived.Raise(container.Name, (container: container.Name, error: container.StartError)));
         }
         catch (EngineException failure)
