@@ -144,6 +144,12 @@ public static class DockerProblems
         Help = "Docker chose a subnet before MeshNet knew the network's name. Containers get the right addresses.",
     };
 
+    public static readonly ProblemType<(string network, string what)> Ignored = new(
+        "network-setting-ignored", Severity.Notice, "network {network} ignores {what}", Remedy.None)
+    {
+        Help = "Docker's bridge accepts the setting, so MeshNet does too.",
+    };
+
     public static readonly ProblemType<string> RemovalRefused = new(
         "network-removal-refused",
         Severity.Notice,

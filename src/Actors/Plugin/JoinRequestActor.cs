@@ -37,9 +37,9 @@ internal sealed class JoinRequestActor(
             _container = found;
             if (found.Unpublished is { } network)
             {
-                Fail($"network {network} is internal, so port {join.Ports[0].ContainerPort}/{join.Ports[0].Protocol} of the container could not be "
-                    + "reached from outside: leave out -p, or connect the container to a network that is not internal as well");
-                return;
+                string what = $"-p (ports) of container {found.Name}, because it is internal: "
+                    + "also connect the container to a network that is not";
+                Context.System.EventStream.Publish(new Notice(DockerProblems.Ignored.Raise(network, (network, what))));
             }
 
             Join(reason => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ReplaceStaleEndpoint(view, reason)));
@@ -224,7 +224,7 @@ internal sealed class JoinRequestActor(
         };
     }
 
-    /// <summary>Any of a container's networks can publish its ports, so this is an error only if it has no other network.</summary>
+    /// <summary>Any of a container's networks can publish its ports, so they are lost only if it has no other network.</summary>
     private async Task<bool> CannotPublishAsync(string containerId) =>
         !join.Ports.IsEmpty
         && containerId.Length > 0

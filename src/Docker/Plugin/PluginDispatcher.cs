@@ -41,7 +41,7 @@ public sealed class PluginDispatcher(IPluginHandler handler, Action<string, Exce
         {
             onRefusal?.Invoke(name, refusal.Message);
             result = "refused";
-            return PluginReply.Refusal(name, refusal.Message);
+            return PluginReply.Refusal(name, ComposeKeys.Explain(refusal.Message));
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

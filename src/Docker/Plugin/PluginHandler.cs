@@ -88,7 +88,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         if (EndpointOptions.From(request.Options).DriverOptions is { Count: > 0 } options)
         {
             (string name, string value) = options.First();
-            throw new PluginException($"the driver option {name}={value} would do nothing on a meshnet network: leave it out");
+            throw new PluginException($"--driver-opt {name}={value} would do nothing on a meshnet network: leave it out");
         }
 
         IPAddress? ipv6 = string.IsNullOrEmpty(request.Interface.AddressIPv6) ? null : Ipv6Address(request.Interface.AddressIPv6, "endpoint's address");

@@ -11,7 +11,7 @@ public static class DockerFeature
         new ProblemFeature("Docker",
         [
             DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
-            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined,
+            DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined, DockerProblems.Ignored,
             DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference, DockerProblems.StaleSubnet,
             DockerProblems.Reconnected, DockerProblems.Revived, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,

@@ -5,7 +5,7 @@ namespace MeshNet.Messages;
 /// </summary>
 /// <param name="Pool">A subnet in CIDR notation, or empty for one of the automatic pool.</param>
 /// <param name="SubPool">Docker's <c>--ip-range</c>, or empty.</param>
-/// <param name="Options">Docker's <c>--ipam-opt</c>, of which we support none.</param>
+/// <param name="Options">Docker's <c>--ipam-opt</c>, which are ignored, as by Docker's own IPAM.</param>
 public sealed record RequestPool(string Pool, string SubPool, ImmutableSortedDictionary<string, string> Options, bool V6) : IMeshRequest
 {
     /// <summary>The IPAM option by which earlier versions marked a mirror with its <see cref="NetworkId"/>: some remain.</summary>

@@ -21,9 +21,9 @@ public sealed class PoolService(
 
     public void Request(long request, RequestPool asked)
     {
-        if (!asked.Options.IsEmpty)
+        if (asked.Options.ContainsKey(RequestPool.NetworkOption))
         {
-            context.Outbox.Refuse(request, $"--ipam-opt {asked.Options.Keys.First()} is not possible: meshnet's IPAM driver has no options, leave it out", RefusalCode.Unsupported);
+            context.Outbox.Refuse(request, $"--ipam-opt {RequestPool.NetworkOption} is not possible: meshnet's IPAM driver has no options, leave it out", RefusalCode.Unsupported);
             return;
         }
 

@@ -13,25 +13,45 @@ public static class DriverOptionRules
             ["ip_masquerade", BridgePrefix + "enable_ip_masquerade"],
             "true",
             "egress is always masqueraded: use --internal for a network without egress"),
-        new(["enable_ipv6", "com.docker.network.enable_ipv6"], "false", "use --ipv6 instead"),
-        new(["host_binding_ipv4", BridgePrefix + "host_binding_ipv4"], null, "publish on one address of the host with -p ADDRESS:PORT:PORT instead"),
+        new(["enable_ipv6"], "false", "use --ipv6 instead"),
+        new(["host_binding_ipv4", BridgePrefix + "host_binding_ipv4"], "0.0.0.0", "publish on one address of the host with -p ADDRESS:PORT:PORT instead"),
         new(
             ["vni", "vxlanid_list", "com.docker.network.driver.overlay.vxlanid_list"],
             null,
             "meshnet assigns VNIs itself, so that no VXLAN network number is used twice: leave it out"),
+        new(
+            [BridgePrefix + "gateway_mode_ipv4", BridgePrefix + "gateway_mode_ipv6"],
+            "nat",
+            "use -o mode=routed to reach containers by their addresses, or --internal to isolate them"),
+        new(
+            ["com.docker.network.host_ipv4", "com.docker.network.host_ipv6"],
+            null,
+            "add a SNAT rule on the host instead"),
         new(["parent"], null, "it belongs to the drivers macvlan and ipvlan, which can be used with --ipam-driver meshnet as well"),
         new(["macvlan_mode"], null, "it belongs to the driver macvlan, which can be used with --ipam-driver meshnet as well"),
         new(["ipvlan_mode"], null, "it belongs to the driver ipvlan, which can be used with --ipam-driver meshnet as well"),
         new(
-            ["container_iface_prefix", "com.docker.network.container_iface_prefix"], null, "interfaces are called eth0 and so on: leave it out"),
+            ["container_iface_prefix", "com.docker.network.container_iface_prefix"], "eth", "interfaces are called eth0 and so on: leave it out"),
         new(["meshnet.network"], null, "it is not an option for users: leave it out"),
     ];
+
+    /// <summary>The options of Docker's bridge that are accepted without effect, because that opens nothing.</summary>
+    public static IEnumerable<string> Ignored(ImmutableSortedDictionary<string, string> options, bool isInternal) =>
+        options.Keys.Where(name => name switch
+        {
+            BridgePrefix + "name" or BridgePrefix + "default_bridge" => true,
+            BridgePrefix + "trusted_host_interfaces" or "com.docker.network.enable_ipv6" => true,
+            BridgePrefix + "enable_ip_masquerade" or BridgePrefix + "host_binding_ipv4" => isInternal,
+            BridgePrefix + "gateway_mode_ipv4" or BridgePrefix + "gateway_mode_ipv6" => isInternal,
+            BridgePrefix + "inhibit_ipv4" => isInternal,
+            _ => false,
+        });
 
     /// <summary>Why a network cannot be made with these options, as a sentence that says what to do; null when it can.</summary>
     /// <param name="isInternal">The network has no egress.</param>
     public static string? Check(ImmutableSortedDictionary<string, string> options, bool isInternal = false)
     {
-        foreach ((string name, string value) in options)
+        foreach ((string name, string value) in options.RemoveRange(Ignored(options, isInternal)))
         {
             string? refusal = DriverOption.Find(name) is { } known ? Check(known, name, value, options)
                 : s_unsupported.FirstOrDefault(unsupported => unsupported.IsCalled(name)) is { } other ? other.Check(name, value)
@@ -101,7 +121,7 @@ public static class DriverOptionRules
         public bool IsCalled(string name) => Names.Contains(name);
 
         public string? Check(string name, string value) =>
-            Anyway is not null && DriverOption.Flag(value) == Anyway ? null : Refusal($"{name}{(value.Length == 0 ? "" : $"={value}")}", Reason);
+            Anyway is not null && (DriverOption.Flag(value) ?? value) == Anyway ? null : Refusal($"{name}{(value.Length == 0 ? "" : $"={value}")}", Reason);
 
         public static string Refusal(string option, string reason) => $"-o {option} is not possible on a meshnet network: {reason}";
     }

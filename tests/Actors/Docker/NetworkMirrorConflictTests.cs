@@ -91,10 +91,9 @@ public sealed class NetworkMirrorConflictTests : NetworkMirrorTest
         _mirror.Appeared(Mesh.Engine(EngineDemo, "bad/name"));
         _mirror.Appeared(Mesh.Engine(Mesh.EngineId('b'), "six") with { Subnets = ["10.50.0.0/24", "fd00:1::/64"], Gateways = ["10.50.0.1", ""] });
 
-        ImmutableArray<MirrorStep.Discard> discards = [.. _mirror.Begin(Now).Cast<MirrorStep.Discard>()];
+        ImmutableArray<MirrorStep.Discard> discards = [.. _mirror.Begin(Now).OfType<MirrorStep.Discard>()];
 
-        Assert.Contains("'bad/name'", discards[0].Reason, StringComparison.Ordinal);
-        Assert.Contains("fd00:1::/64 without --ipv6", discards[1].Reason, StringComparison.Ordinal);
+        Assert.Contains("'bad/name'", Assert.Single(discards).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -90,21 +90,6 @@ public sealed class PluginJoinTests : PluginTestKit
     }
 
     [Fact]
-    public void A_port_that_only_an_internal_network_would_publish_is_refused_in_words()
-    {
-        MakeInside();
-        Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo") with { Internal = true, Attachments = [new(EngineEndpoint, Web, "web", "10.50.0.2")] });
-        Engine.Containers.Add(Mesh.Container('c', "web", running: false, mode: "demo") with { NetworkCount = 1 });
-        Ask(Join);
-        Assert.StartsWith("network demo is internal, so port 80/tcp", ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
-        Assert.Empty(Questions<JoinEndpoint>());
-
-        Engine.Containers[0] = Engine.Containers[0] with { NetworkCount = 2 };
-        Ask(Join);
-        ExpectMsg<SandboxJoined>();
-    }
-
-    [Fact]
     public void A_name_that_does_not_come_in_time_does_not_hold_the_join_up()
     {
         MakeInside();

@@ -1,6 +1,6 @@
 namespace MeshNet.Lab.Tests;
 
-/// <summary>What Docker passes on unread is read here: an option, a name or a port that would do nothing is refused in words.</summary>
+/// <summary>What Docker passes on unread is read here: an option, a name or a port that would do nothing is refused or noted.</summary>
 public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
 {
     [Theory]
@@ -32,11 +32,16 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
-    public async Task Ipam_options_are_refused()
+    public async Task Harmless_settings_of_a_bridge_are_accepted_with_a_notice()
     {
-        (await Node1.CreateNetwork("demo", "--ipam-opt", "colour=blue")).Complains("--ipam-opt colour");
-        Assert.Empty(await Node1.Networks());
+        await CreateNetworkEverywhere("demo", "--ipam-opt", "colour=blue", "-o", "com.docker.network.bridge.name=br7");
+        await Notes("ignores -o com.docker.network.bridge.name (driver_opts), --ipam-opt colour (ipam.options)");
     }
+
+    [Fact]
+    public async Task A_refusal_names_the_Compose_keys() =>
+        (await Node1.CreateNetwork("demo", "-o", "com.docker.network.bridge.host_binding_ipv4=127.0.0.1"))
+            .Complains("(in a Compose file, -o is driver_opts, -p is ports)");
 
     [Fact]
     public async Task Containers_get_addresses_out_of_the_ip_range_on_every_host_and_others_by_their_number()
@@ -83,7 +88,7 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
 
     /// <summary>Docker 29 shows only the subnets that it has allocated, so MeshNet cannot learn of this one.</summary>
     [Fact]
-    public async Task An_ipv6_subnet_without_ipv6_is_refused_if_docker_shows_it_and_else_ignored_as_on_a_bridge()
+    public async Task An_ipv6_subnet_without_ipv6_is_ignored_as_on_a_bridge()
     {
         const string Ignored = "fd00:1::/64";
         string[] subnets = ["--subnet", "10.61.0.0/24", "--subnet", Ignored];
@@ -91,17 +96,16 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
         CommandResult bridge = await Node1.Docker("network", "inspect", "plain");
         await Lab.RemoveLocalNetworks(Node1, "plain");
 
+        await CreateNetworkEverywhere("six", subnets);
+        Assert.Equal("false", (await Node2.Docker("network", "inspect", "-f", "{{.EnableIPv6}}", "six")).Output);
         if (bridge.Output.Contains(Ignored, StringComparison.Ordinal))
         {
-            _ = await Node1.CreateNetwork("six", subnets);
-            await IsRemoved("six", $"{Ignored} without --ipv6");
-        }
-        else
-        {
-            await CreateNetworkEverywhere("six", subnets);
-            Assert.Equal("false", (await Node2.Docker("network", "inspect", "-f", "{{.EnableIPv6}}", "six")).Output);
+            await Notes($"{Ignored} without --ipv6");
         }
     }
+
+    private async Task Notes(string words) =>
+        await Eventually.Becomes("the notice", Node1.Status, text => text.Contains(words, StringComparison.Ordinal));
 
     private async Task IsRemoved(string name, string words)
     {
@@ -116,11 +120,13 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
         (await Node1.MeshNet("network", "create", "bad/name")).Complains("'bad/name'");
 
     [Fact]
-    public async Task A_port_of_a_container_that_is_only_on_an_internal_network_is_refused()
+    public async Task A_port_of_a_container_that_is_only_on_an_internal_network_is_ignored_with_a_notice()
     {
         await CreateNetworkEverywhere("inside", "--internal");
         await CreateNetworkEverywhere("outside");
-        (await Node1.Docker("run", "-d", "--name", "web", "-p", "8081:80", "--network", "inside", "lab", "sleep", "100000")).Complains("internal", "80/tcp");
+        await Node1.RunIdle("web", "-p", "8081:80", "--network", "inside");
+        Assert.Empty((await Node1.Docker("port", "web")).Output);
+        await Notes("network inside ignores -p (ports) of container web");
         _ = await Node1.Docker("rm", "-f", "web");
 
         _ = (await Node1.Docker("create", "--name", "both", "-p", "8081:80", "--network", "inside", "lab", "sleep", "100000")).Output;

@@ -26,6 +26,8 @@ public sealed class DriverOptionsTests
     [InlineData("icc", "true")]
     [InlineData("com.docker.network.bridge.enable_icc", "1")]
     [InlineData("com.docker.network.bridge.enable_ip_masquerade", "true")]
+    [InlineData("com.docker.network.bridge.host_binding_ipv4", "0.0.0.0")]
+    [InlineData("com.docker.network.bridge.gateway_mode_ipv4", "nat")]
     public void An_option_that_asks_for_what_is_so_anyway_is_taken(string name, string value) => Assert.Null(DriverOptionRules.Check(Of((name, value))));
 
     [Theory]
@@ -33,7 +35,8 @@ public sealed class DriverOptionsTests
     [InlineData("icc", "", "true or false")]
     [InlineData("icc", "never", "true or false")]
     [InlineData("vni", "51", "assigns VNIs itself")]
-    [InlineData("com.docker.network.bridge.name", "br7", "driver bridge")]
+    [InlineData("com.docker.network.bridge.inhibit_ipv4", "true", "driver bridge")]
+    [InlineData("com.docker.network.bridge.host_binding_ipv4", "127.0.0.1", "-p ADDRESS:PORT:PORT")]
     [InlineData("parent", "eth0", "macvlan")]
     [InlineData("meshnet.network", "1", "not an option for users")]
     [InlineData("mut", "1400", "did you mean mtu?")]

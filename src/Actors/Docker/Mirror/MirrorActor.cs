@@ -204,6 +204,12 @@ internal sealed class MirrorActor : WorkQueueActor
     private void Appear(EngineNetwork network)
     {
         _mirror.Appeared(network);
+        if (MirroredNetworks.Ignored(network) is [_, ..] ignored)
+        {
+            (string network, string what) values = (network.Name, string.Join(", ", ignored));
+            Context.Parent.Tell(new Notice(DockerProblems.Ignored.Raise(network.Name, values)));
+        }
+
         if (network.Driver != EngineNames.Driver)
         {
             PublishSubnets();

@@ -8,14 +8,23 @@ namespace MeshNet.Actors.Docker.Mirror;
 internal static class MirroredNetworks
 {
     /// <summary>
-    /// Validates what Docker does not pass to a driver at creation, and so can only be rejected afterwards: the name, labels, and an IPv6 subnet without <c>--ipv6</c>.
+    /// Validates what Docker does not pass to a driver at creation, and so can only be rejected afterwards: the name and labels.
     /// </summary>
     public static string? Unfit(EngineNetwork engine) =>
         NetworkName.Check(engine.Name)
-        ?? TextLimits.Check("label", engine.Labels)
-        ?? (!engine.EnablesIpv6 && engine.Subnets.FirstOrDefault(IsIpv6) is { } ignored
-            ? $"Docker ignores the subnet {ignored} without --ipv6: create the network with --ipv6, or without that subnet"
-            : null);
+        ?? TextLimits.Check("label", engine.Labels);
+
+    /// <summary>The parts of a network's definition that are accepted without effect.</summary>
+    public static ImmutableArray<string> Ignored(EngineNetwork engine) => engine.IpamDriver != EngineNames.Driver ? [] :
+    [
+        .. DriverOptionRules.Ignored(engine.Options, engine.Internal)
+            .Where(_ => engine.Driver == EngineNames.Driver)
+            .Select(name => $"-o {name} (driver_opts)"),
+        .. engine.IpamOptions.Keys.Where(name => name != RequestPool.NetworkOption).Take(1)
+            .Select(name => $"--ipam-opt {Printable.Shorten(name)} (ipam.options)"),
+        .. engine.Subnets.Where(subnet => IsIpv6(subnet) && !engine.EnablesIpv6).Take(1)
+            .Select(subnet => $"{subnet} without --ipv6 (enable_ipv6)"),
+    ];
 
     /// <summary>Another open mesh network with the same name, if any.</summary>
     public static NetworkView? Rival(MeshView view, EngineNetwork engine) =>
@@ -86,7 +95,8 @@ internal static class MirroredNetworks
     private static bool HasSubnetsOf(EngineNetwork engine, NetworkRecord record) =>
         engine.EnablesIpv6 == (record.Ipv6 is not null)
         && engine.Subnets.Where(subnet => !IsIpv6(subnet)).Select(subnet => Chosen(subnet, engine, record)).ToHashSet().SetEquals(record.Ipv4Texts)
-        && engine.Subnets.Where(IsIpv6).All(subnet => Ipv6Subnet.TryParse(subnet, out Ipv6Subnet parsed) && (parsed.Start == UInt128.Zero || parsed == record.Ipv6));
+        && engine.Subnets.Where(subnet => engine.EnablesIpv6 && IsIpv6(subnet))
+            .All(subnet => Ipv6Subnet.TryParse(subnet, out Ipv6Subnet parsed) && (parsed.Start == UInt128.Zero || parsed == record.Ipv6));
 
     /// <summary>Before version 29, Docker lists <c>0.0.0.0/26</c> as it was given, not the subnet that was chosen for it.</summary>
     private static string Chosen(string subnet, EngineNetwork engine, NetworkRecord record) => Subnets.SizeAlone(subnet) is { } prefix
