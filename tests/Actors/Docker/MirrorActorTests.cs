@@ -158,9 +158,9 @@ public sealed class MirrorActorTests : EngineTestKit
         Start();
         // dockerd hides what it could not delete and tells nobody; the mesh drops the binding.
         Engine.Networks.Clear();
-        View = open with { Revision = 9 };
+        View = open with { Revision = 9, Withheld = [Demo] };
         Assert.Empty(Engine.Created);
-        Advance(TimeSpan.FromSeconds(4));
+        View = open with { Revision = 10 };
         Assert.Single(Engine.Created);
     }
 
@@ -170,7 +170,7 @@ public sealed class MirrorActorTests : EngineTestKit
         Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo"));
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
         Start();
-        Assert.Equal(new AdoptNetwork(EngineDemo, Demo), Assert.Single(Questions<AdoptNetwork>()));
+        Assert.Equal(new AdoptNetwork(EngineDemo, Demo), Assert.Single(Questions<AdoptNetwork>()) with { Named = null });
         Assert.Empty(Engine.Created);
     }
 

@@ -68,6 +68,58 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
         Assert.False((await Node2.In("shop-web-1", "curl", "-sf", "-m", "2", "203.0.113.10")).Ok);
     }
 
+    [ComposeFact]
+    public async Task Every_key_of_a_network_applies_and_settles_or_is_refused_and_can_be_undone()
+    {
+        const string Ipam = "ipam: {driver: meshnet, config: [{subnet: 10.79.0.0/24}]}";
+        (string Keys, string? Refusal)[] changes =
+        [
+            ($"attachable: true, {Ipam}", null),
+            ("ipam: {driver: meshnet}", null),
+            (Ipam.Replace("]}", "], options: {a: b}}"), null),
+            ($"labels: {{tier: a}}, {Ipam}", "label tier"),
+            ($"driver_opts: {{mtu: 1300}}, {Ipam}", "option mtu"),
+            ($"enable_ipv6: true, {Ipam}", "IPv6"),
+            (Ipam.Replace("/24", "/23"), "subnet"),
+            (Ipam.Replace("/24", "/24, gateway: 10.79.0.9"), "gateway"),
+            (Ipam.Replace("/24", "/24, ip_range: 10.79.0.0/25"), "ip-range"),
+            (Ipam.Replace("/24", "/24, aux_addresses: {a: 10.79.0.9}"), "aux-address"),
+        ];
+        _ = (await Up(Node1, Ipam)).Output;
+        await Applies(Ipam);
+        foreach ((string keys, string? refusal) in changes)
+        {
+            if (refusal is null)
+            {
+                await Applies(keys);
+                continue;
+            }
+
+            (await Up(Node2, keys)).Complains($"cannot be changed ({refusal}");
+            await Applies(Ipam);
+        }
+
+        async Task Applies(string keys)
+        {
+            string[] startedAt = ["inspect", "-f", "{{.State.StartedAt}}", "shop-web-1"];
+            _ = (await Up(Node2, keys)).Output;
+            string started = (await Node2.Docker(startedAt)).Output;
+            _ = (await Node2.In("shop-web-1", "ping", "-c", "1", "-w", "10", "shop-web-1.docker-node1")).Output;
+            _ = (await Up(Node2, keys)).Output;
+            Assert.Equal(started, (await Node2.Docker(startedAt)).Output);
+        }
+
+        static Task<CommandResult> Up(LabHost host, string keys) => host.Exec(
+            Command.DefaultTimeout,
+            [ComposeFactAttribute.Program!, "-p", "shop", "-f", "-", "up", "-d"],
+            input: $$"""
+                services:
+                  web: {image: lab, command: sleep 100000, stop_signal: SIGKILL}
+                networks:
+                  default: {driver: meshnet, {{keys}} }
+                """);
+    }
+
     /// <summary>Runs Compose commands right after each other.</summary>
     private static Task<CommandResult> Shop(LabHost host, bool isInternal, params string[] commands) => host.Exec(
         Command.DefaultTimeout,

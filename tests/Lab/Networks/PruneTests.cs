@@ -56,9 +56,7 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
         string before = (await Node1.Docker("network", "inspect", "-f", "{{.Id}}", "demo")).Output;
 
         _ = (await Node1.Docker("network", "prune", "-f")).Output;
-        Stopwatch clock = Stopwatch.StartNew();
-        await Eventually.Becomes("ended starts", () => Node1.Docker("start", "ended"), result => result.Ok);
-        Figures.Print($"prune on the own host: a stopped container can be started again {Figures.Milliseconds(clock.Elapsed)} later");
+        _ = (await Node1.Docker("start", "ended")).Output;
 
         Assert.NotEqual(before, (await Node1.Docker("network", "inspect", "-f", "{{.Id}}", "demo")).Output);
         Assert.Equal("10.63.0.77", await Node1.AddressOf("ended", "demo"));

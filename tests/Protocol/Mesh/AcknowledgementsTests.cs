@@ -23,6 +23,7 @@ public sealed class AcknowledgementsTests
     public void Without_a_condition_the_time_is_enough()
     {
         _acknowledgements.Await(Self, Version, TimeSpan.Zero, () => _done++);
+        _acknowledgements.AskNew(TimeSpan.Zero);
         _acknowledgements.Advance(TimeSpan.Zero);
         Assert.Equal(0, _done);
 
@@ -34,6 +35,7 @@ public sealed class AcknowledgementsTests
     public void With_one_neither_the_time_nor_the_death_of_all_others_is()
     {
         _acknowledgements.Await(Self, Version, TimeSpan.Zero, () => _done++, holders => holders.Contains(Other));
+        _acknowledgements.AskNew(TimeSpan.Zero);
         Hear(One);
         _acknowledgements.Advance(Late);
         _acknowledgements.Peers = [];
@@ -51,6 +53,7 @@ public sealed class AcknowledgementsTests
     public void Who_has_confirmed_is_not_asked_again()
     {
         _acknowledgements.Await(Self, Version, TimeSpan.Zero, () => _done++, holders => holders.Contains(Other));
+        _acknowledgements.AskNew(TimeSpan.Zero);
         Hear(One);
         _acknowledgements.Peers = [One, Other];
 
@@ -61,6 +64,7 @@ public sealed class AcknowledgementsTests
     public void The_silent_are_asked_at_each_tick_until_the_timeout_and_then_ever_more_rarely()
     {
         _acknowledgements.Await(Self, Version, TimeSpan.Zero, () => _done++, _ => false);
+        _acknowledgements.AskNew(TimeSpan.Zero);
 
         int[] asked = [.. Enumerable.Range(1, 600).Where(tick => AskedAt(TimeSpan.FromMilliseconds(100 * tick)).Length > 0)];
 

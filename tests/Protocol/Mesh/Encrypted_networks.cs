@@ -87,7 +87,7 @@ public sealed class Encrypted_networks
         Describe(1);
         _cluster.Ask<NetworkBound>(0, bind);
         NetworkId made = _cluster.Ask<NetworkBound>(0, new NameNetwork("engine", "demo", StateMachineCluster.NoOptions, NetworkTraits.Attachable)).Network;
-        Assert.Equal(NetworkTraits.Attachable | NetworkTraits.Encrypted, _cluster.Machine(1).View.Networks[made].Record.Traits);
+        Assert.Equal(NetworkTraits.Attachable | NetworkTraits.Encrypted | NetworkTraits.AnySubnet, _cluster.Machine(1).View.Networks[made].Record.Traits);
     }
 
     [Theory]

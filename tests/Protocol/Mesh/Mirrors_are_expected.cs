@@ -70,7 +70,9 @@ public sealed class Mirrors_are_expected
     public void A_mirror_that_Docker_refused_is_not_mistaken_for_the_next_one_with_its_subnet(int refused, int next)
     {
         StateMachineCluster cluster = new(3);
+        cluster.Pass(TimeSpan.FromSeconds(15));
         cluster.CutBetween([0], [1, 2]);
+        cluster.CutBetween([1], [2]);
         NetworkId[] networks =
             [cluster.MakeNetwork(0, "one", SameSubnet.Pool), cluster.MakeNetwork(1, "two", SameSubnet.Pool)];
         cluster.Heal();

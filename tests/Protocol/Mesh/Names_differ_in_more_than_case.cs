@@ -38,7 +38,6 @@ public sealed class Names_differ_in_more_than_case
     public void A_container_of_another_spelling_is_refused_on_any_host_and_loses_after_a_partition()
     {
         NetworkId id = _cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
-        _cluster.Mirror(2, "demo", id);
         _cluster.Pass(TimeSpan.FromSeconds(2));
         Assert.IsType<EndpointBound>(_cluster.Run(0, id, "demo", "web"));
         Assert.IsType<EndpointBound>(_cluster.Run(2, id, "demo", "other"));

@@ -91,12 +91,14 @@ internal sealed partial class Engine
     }
 
     /// <summary><c>docker restart</c>: the container ends and begins, and whether it begins is another matter.</summary>
-    public async Task RestartAsync(Container container)
+    /// <param name="meanwhile">Runs while it is stopped.</param>
+    public async Task RestartAsync(Container container, Func<Task>? meanwhile = null)
     {
         if (await EndAsync(container))
         {
             container.Unlock();
             Events.Emit(EngineEventKind.ContainerDied, "", container.Id);
+            await (meanwhile?.Invoke() ?? Task.CompletedTask);
             await StartCoreAsync(container);
         }
     }

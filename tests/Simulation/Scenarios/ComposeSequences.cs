@@ -1,0 +1,161 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Testing;
+
+namespace MeshNet.Simulation.Scenarios;
+
+/// <summary>Plays drawn sequences of Docker and Compose commands. Each command must succeed at once (I16).</summary>
+internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Host[] hosts)
+{
+    private const int Meshes = 6;
+    private const int SequencesPerMesh = 10;
+    private const string Network = "shop_default";
+    private const string Other = "other";
+
+    private static readonly ImmutableSortedDictionary<string, string> s_none =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    private readonly SplitMix64 _random = stage.World.Random.Child($"sequence {sequence.Seed}");
+
+    public static void Play(int nodes, ulong seed, TextWriter output)
+    {
+        for (int mesh = 0; mesh < Meshes; mesh++)
+        {
+            int number = ((int)(seed % 1_000_000) * Meshes) + mesh;
+            Stage stage = new(nodes, (ulong)number);
+            stage.Gather();
+            stage.Pass(20_000);
+            TimeSpan delay = TimeSpan.FromMilliseconds(new[] { 1, 20, 200 }[mesh % 3]);
+            stage.World.Underlay.Weather = new(delay, delay * 1.1);
+            Host? off = mesh > 3 ? stage.Hosts[(int)((seed + (ulong)mesh) % (ulong)nodes)] : null;
+            off?.LosePower();
+            Host[] hosts = [.. stage.Hosts.Where(host => host != off)];
+            for (int index = 0; index < SequencesPerMesh; index++)
+            {
+                CommandSequence drawn = CommandSequence.Draw((number * SequencesPerMesh) + index, hosts.Length);
+                try
+                {
+                    new ComposeSequences(stage, drawn, hosts).Play();
+                }
+                catch (Violation)
+                {
+                    output.WriteLine($"with {delay.TotalMilliseconds} ms each way: {drawn}");
+                    throw;
+                }
+            }
+
+            off?.Start();
+            off?.Engine.Start();
+            stage.ComeToRest(120);
+        }
+
+        output.WriteLine($"{Meshes * SequencesPerMesh} sequences without a failed command");
+    }
+
+    private void Play()
+    {
+        Array.ForEach(sequence.Rounds, Play);
+        stage.Until(TimeSpan.FromSeconds(10), FindUnreached, stepMilliseconds: 100);
+        Play(new([.. hosts.Select(_ => ProjectCommand.Down)], Paused: -1));
+        stage.Until(TimeSpan.FromSeconds(4), FindLeftover, stepMilliseconds: 100);
+    }
+
+    private void Play(CommandRound round)
+    {
+        Task[] commands = [.. hosts.Zip(round.Commands, RunAsync)];
+        for (int turn = 0; turn < 200 && round.Paused >= 0 && !commands.All(one => one.IsCompleted); turn++)
+        {
+            hosts[round.Paused].Pause();
+            stage.Pass(270);
+            hosts[round.Paused].Resume();
+            stage.Pass(30);
+        }
+
+        Array.ForEach(commands, stage.Await);
+    }
+
+    private string? FindUnreached() => (
+        from host in hosts
+        from other in hosts
+        where other != host
+        let network = stage.World.Live.Containers[Web(host)!.Endpoint].Network
+        select Stage.FindMissingEntry(host, network, Web(other)!.Address!.Value, Web(other)!.Endpoint, other))
+        .FirstOrDefault(missing => missing is not null);
+
+    private string? FindLeftover() => hosts
+        .Where(host => host.Engine.Networks.Count > 0 || Stage.View(host).Networks.Values.Any(one => !one.Closing))
+        .Select(host => $"{host.Name} still has a network").FirstOrDefault();
+
+    private async Task RunAsync(Host host, ProjectCommand command)
+    {
+        await Dawdle(host, 300);
+        uint? address = Web(host)?.Address;
+        switch (command)
+        {
+            case ProjectCommand.Up:
+                await UpAsync(host);
+                break;
+            case ProjectCommand.Down:
+                await DownAsync(host);
+                break;
+            case ProjectCommand.DownUp:
+                await DownAsync(host);
+                await Dawdle(host, _random.Next(4) == 0 ? 7000 : 300);
+                await UpAsync(host);
+                break;
+            case ProjectCommand.Recreate:
+                // Compose creates the successor first, so the network is never unused.
+                Container temporary = host.Engine.Create("temporary", Network);
+                await host.Engine.RemoveAsync(Web(host)!);
+                await UpAsync(host);
+                await host.Engine.RemoveAsync(temporary);
+                Stage.Require(Web(host)!.Address == address, "I16", $"the successor on {host.Name} has a new address");
+                break;
+            case ProjectCommand.PruneStart:
+                await host.Engine.RestartAsync(Web(host)!, host.Engine.PruneAsync);
+                break;
+            case ProjectCommand.RemoveCreateRun:
+                EngineNetworkSpec spec = new(Other, false, sequence.OtherSubnet, "", s_none, s_none);
+                string first = await host.Engine.CreateNetworkAsync(spec);
+                await Dawdle(host, 500);
+                await host.Engine.RemoveNetworkAsync(first);
+                string second = await host.Engine.CreateNetworkAsync(spec);
+                await host.Engine.RemoveAsync(await host.Engine.RunAsync("job", Other, null, restartsAlways: false));
+                await host.Engine.RemoveNetworkAsync(second);
+                break;
+        }
+    }
+
+    private async Task UpAsync(Host host)
+    {
+        if (NetworkOf(host) is null)
+        {
+            await host.Engine.CreateNetworkAsync(
+                new(Network, false, sequence.Subnet, "", s_none, s_none.Add("com.docker.compose.network", "default")));
+        }
+
+        await Dawdle(host, 100);
+        Container web = Web(host) ?? host.Engine.Create($"web-{host.Name}", Network);
+        await Dawdle(host, 100);
+        await host.Engine.StartAsync(web);
+        Stage.Require(web.IsRunning, "I16", $"up fails on {host.Name}: {web.StartError}");
+    }
+
+    private async Task DownAsync(Host host)
+    {
+        await host.Engine.RemoveAsync(Web(host)!);
+        await Dawdle(host, 100);
+        if (NetworkOf(host) is { } network)
+        {
+            await host.Engine.RemoveNetworkAsync(network.Id);
+        }
+    }
+
+    private Task Dawdle(Host host, int millisecondsMax) =>
+        host.Plugin.PassAsync(TimeSpan.FromMilliseconds(_random.Next(millisecondsMax)));
+
+    private static EngineNetwork? NetworkOf(Host host) =>
+        host.Engine.Networks.Values.FirstOrDefault(network => network.Name == Network);
+
+    private static Container? Web(Host host) =>
+        host.Engine.Containers.Values.FirstOrDefault(container => container.Name == $"web-{host.Name}");
+}
