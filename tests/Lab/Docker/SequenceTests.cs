@@ -5,7 +5,7 @@ namespace MeshNet.Lab.Tests;
 
 /// <summary>
 /// Plays drawn sequences of commands on Docker 28 and 20.10: half of them without delay, a quarter over slow uplinks,
-/// and a quarter with a host off. Each command must succeed at the first attempt, as on Docker's bridge (I16).
+/// and a quarter with a host off. Each command must succeed at the first attempt, as on Docker's bridge.
 /// </summary>
 [Trait("Category", "Lab")]
 public sealed class SequenceTests : IAsyncLifetime

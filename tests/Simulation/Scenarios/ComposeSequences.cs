@@ -3,7 +3,7 @@ using MeshNet.Testing;
 
 namespace MeshNet.Simulation.Scenarios;
 
-/// <summary>Plays drawn sequences of Docker and Compose commands. Each command must succeed at once (I16).</summary>
+/// <summary>Plays drawn sequences of Docker and Compose commands. Each command must succeed at once.</summary>
 internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Host[] hosts)
 {
     private const int Meshes = 6;
@@ -108,7 +108,7 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
                 await host.Engine.RemoveAsync(Web(host)!);
                 await UpAsync(host);
                 await host.Engine.RemoveAsync(temporary);
-                Stage.Require(Web(host)!.Address == address, "I16", $"the successor on {host.Name} has a new address");
+                Stage.Require(Web(host)!.Address == address, "service", $"the successor on {host.Name} has a new address");
                 break;
             case ProjectCommand.PruneStart:
                 await host.Engine.RestartAsync(Web(host)!, host.Engine.PruneAsync);
@@ -137,7 +137,7 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
         Container web = Web(host) ?? host.Engine.Create($"web-{host.Name}", Network);
         await Dawdle(host, 100);
         await host.Engine.StartAsync(web);
-        Stage.Require(web.IsRunning, "I16", $"up fails on {host.Name}: {web.StartError}");
+        Stage.Require(web.IsRunning, "service", $"up fails on {host.Name}: {web.StartError}");
     }
 
     private async Task DownAsync(Host host)

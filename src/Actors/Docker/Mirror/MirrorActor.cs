@@ -136,8 +136,12 @@ internal sealed class MirrorActor : WorkQueueActor
         }
     }
 
-    private void Retire(MirrorStep step, EngineNetwork network) => Context.ActorOf(
-        PropsFactory.Create(() => new RetireRequestActor(_engine, _mesh.Mesh, _options.Timeout, step, network)));
+    private void Retire(MirrorStep step, EngineNetwork network)
+    {
+        int failures = Queue.Failures(step.Key);
+        Context.ActorOf(PropsFactory.Create(
+            () => new RetireRequestActor(_engine, _mesh.Mesh, _options.Timeout, step, network, failures)));
+    }
 
     private void Remove(MirrorStep step, string id) => Await(
         _engine.RemoveNetworkAsync(id, CancellationToken.None), () => new MirrorDone(step), failure => new MirrorFailed(step, failure.Message));
