@@ -258,7 +258,6 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkSpec> Create_NetworkSpec(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkStats> Create_NetworkStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkingConfig> Create_NetworkingConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworksPruneResponse> Create_NetworksPruneResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NodeCSIInfo> Create_NodeCSIInfo(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NodeDescription> Create_NodeDescription(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NodeListResponse> Create_NodeListResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />

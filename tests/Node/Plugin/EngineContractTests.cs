@@ -52,7 +52,10 @@ public sealed class EngineContractTests
              "com.docker.network.generic":{} },"IPv4Data":[],"IPv6Data":[]}
             """);
 
-        Assert.Equal("""{"Err":"the network would carry neither IPv4 nor IPv6: leave out --ipv4=false, or add --ipv6"}""", answer);
+        Assert.Equal(
+            """{"Err":"the network would carry neither IPv4 nor IPv6: leave out --ipv4=false, or add --ipv6 """
+                + """(in a Compose file, --ipv4 is enable_ipv4, --ipv6 is enable_ipv6)"}""",
+            answer);
         Assert.Empty(_calls.Asked);
     }
 

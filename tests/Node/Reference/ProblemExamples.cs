@@ -55,6 +55,8 @@ internal static class ProblemExamples
         ["endpoint-not-programmed"] = "network {demo}: endpoint {db 10.16.1.97}: {}its host {docker-node2} has the same VXLAN address as this one, {192.168.205.10}: "
             + "set 'advertise' to a different address on each",
         ["interface-missing"] = "network {demo}: endpoint {web 10.16.1.2}: {}its interface is gone, and its container is not known yet",
+        ["network-setting-ignored"] =
+            "network {back} ignores {}-p (ports) of container {db}, because it is internal",
         ["route-unavailable"] = "no route to {172.18.0.0/16}, bridge {docker0} of {docker-node2}: another exported bridge overlaps it. Give one of them another subnet",
         ["daemon-unavailable"] = "the meshnet daemon is not running on this host, or is still starting (nothing is listening on {/run/meshnet/meshnet.sock}): "
             + "start it with 'systemctl start meshnet', or with 'meshnet node' as root",
