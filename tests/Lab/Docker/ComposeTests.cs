@@ -79,7 +79,8 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
             (Ipam.Replace("]}", "], options: {a: b}}"), null),
             ($"labels: {{tier: a}}, {Ipam}", "label tier"),
             ($"driver_opts: {{mtu: 1300}}, {Ipam}", "option mtu"),
-            ($"enable_ipv6: true, {Ipam}", "IPv6"),
+            // Docker 20.10 shows an automatic IPv6 gateway with a prefix length, which Compose 5 cannot parse.
+            ("enable_ipv6: true, " + Ipam.Replace("]", ", {subnet: 'fd00:79::/64', gateway: 'fd00:79::1'}]"), "IPv6"),
             (Ipam.Replace("/24", "/23"), "subnet"),
             (Ipam.Replace("/24", "/24, gateway: 10.79.0.9"), "gateway"),
             (Ipam.Replace("/24", "/24, ip_range: 10.79.0.0/25"), "ip-range"),
