@@ -123,7 +123,10 @@ internal sealed class RequestRouter(
         _ => WaitsBriefly(asked),
     };
 
-    /// <summary>Whether only tunnel records are missing, or the name of a network that may make a mirror needless. On timeout the request still runs, and reports the reason if it fails.</summary>
+    /// <summary>
+    /// Whether only tunnel records are missing, or the name of a network that may make a mirror needless.
+    /// On timeout the request still runs, and reports the reason if it fails.
+    /// </summary>
     private bool WaitsBriefly(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
     {
         CreateNetwork network => services.Encryption.IsAwaited(network.DriverOptions),

@@ -394,7 +394,8 @@ public sealed class NetworkService(
     {
         if (draft is not null)
         {
-            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) | (pool is { IsAutomatic: true, Further.IsEmpty: true } ? NetworkTraits.AnySubnet : NetworkTraits.None) });
+            bool isAutomatic = pool is { IsAutomatic: true, Further.IsEmpty: true };
+            done(draft with { Traits = encryption.TraitsOf(draft.DriverOptions) | (isAutomatic ? NetworkTraits.AnySubnet : NetworkTraits.None) });
         }
         else
         {
