@@ -12,15 +12,31 @@ public sealed record PolicyRow(
     /// <summary>Where the container may connect. A row that has this says nothing about inbound traffic.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LetsOut { get; init; }
+
+    /// <summary>The container has ended or lost its rules, and the row has only its refusals.</summary>
+    public bool Ended { get; init; }
+
+    /// <summary>The row is about another host, for which this one is an exit host.</summary>
+    public bool IsExit { get; init; }
 }
 
-/// <param name="From">The sending container, or its MAC if it is gone.</param>
+/// <param name="From">The sending container, or its MAC if it is unknown.</param>
 /// <param name="What">"tcp/5432", or "ping".</param>
 public sealed record RefusedRow(string From, string What, long Packets)
 {
     /// <summary>The destination, if that is not the row's container.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? To { get; init; }
+
+    /// <summary>The domain names by which the container looked the destination up.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+
+    /// <summary>When the last packet came; null from a host before 0.5.0.</summary>
+    public DateTimeOffset? Last { get; init; }
+
+    /// <summary>The exit host's firewall or routes dropped the packets, and not its list.</summary>
+    public bool Dropped { get; init; }
 }
 
 /// <summary>Whether one container may connect to another.</summary>
@@ -29,6 +45,14 @@ public sealed record PolicyAnswer(string Network, string From, string To, string
 {
     /// <summary>The answering host would refuse this outbound connection, but delivers it in a dry run.</summary>
     public bool DryRun { get; init; }
+
+    /// <summary>The address that the container got for a domain name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Address { get; init; }
+
+    /// <summary>Why the connection does not pass the container's egress list at all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Bypass { get; init; }
 }
 
 /// <summary>What policies denied on all hosts within the last hour.</summary>
@@ -40,8 +64,12 @@ public sealed record RefusalReport(int Policies, ImmutableArray<RefusalRow> Refu
 
 /// <summary>Packets that a container's policy denied.</summary>
 /// <param name="Host">The host that denied them.</param>
-/// <param name="From">The sending container, or its MAC if it is gone.</param>
+/// <param name="From">The sending container, or its MAC if it is unknown.</param>
 /// <param name="To">The receiving container or address.</param>
 /// <param name="What">"tcp/5432", or "ping".</param>
 /// <param name="DryRun">The packets were delivered anyway.</param>
-public sealed record RefusalRow(string Host, string Network, string From, string To, string What, long Packets, bool DryRun);
+public sealed record RefusalRow(string Host, string Network, string From, string To, string What, long Packets, bool DryRun)
+{
+    /// <summary>The domain names by which the container looked the address up.</summary>
+    public string? Name { get; init; }
+}

@@ -63,6 +63,7 @@ internal sealed class NameServer : INameServer
         _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token)
         {
             Chosen = new(upstreams, @namespace, servers.Mounted, servers.OfEngine),
+            FindObserver = () => shared.Observers?.GetValueOrDefault(sandbox.Path),
         };
         _datagrams = new(_sockets.Datagrams, _resolver, counters, _stopping.Token);
         StreamService streams = new(_sockets.Listener, _resolver, settings, counters, connections, _stopping.Token);

@@ -53,6 +53,9 @@ public sealed class NameServers : INameServers, IAsyncDisposable
 
     public void WatchRules(Action<string> drifted) => _shared.Drifted = drifted;
 
+    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers) =>
+        _shared.Observers = observers;
+
     /// <summary>Starts the server for the host itself, which the caller disposes of first.</summary>
     /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>
     public HostDnsServer StartForHost(IPEndPoint address, NameTable table) => new(address, table, _shared);

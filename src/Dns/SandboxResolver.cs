@@ -28,6 +28,9 @@ internal sealed class SandboxResolver(
 
     public ChosenServers? Chosen { get; init; }
 
+    /// <summary>Finds who must know of an outside lookup before the container has its reply.</summary>
+    public Func<Func<DnsLookup, Task>?> FindObserver { get; init; } = () => null;
+
     public NameTable Table => _table;
 
     private ImmutableArray<IPAddress> ChosenAddresses => Chosen?.Of(_table.Container) ?? [];
@@ -175,6 +178,11 @@ internal sealed class SandboxResolver(
 
             if (reply is not null)
             {
+                if (FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
+                {
+                    await observer(lookup).WaitAsync(settings.ForwardTimeout, stopping).ConfigureAwait(false);
+                }
+
                 counters.Forwarded(since);
                 return reply;
             }
@@ -182,9 +190,9 @@ internal sealed class SandboxResolver(
             counters.Failed(since);
             return Failure(message, DnsResponseCode.ServerFailure);
         }
-        catch (Exception exception) when (exception is IOException or SocketException)
+        catch (Exception exception) when (exception is IOException or SocketException or TimeoutException)
         {
-            // The host is out of descriptors or memory, or the sandbox is being removed; the client retries.
+            // The host is out of descriptors, memory or time, or the sandbox is being removed; the client retries.
             counters.Failed(since);
             return Failure(message, DnsResponseCode.ServerFailure);
         }

@@ -1,5 +1,6 @@
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
 
@@ -12,4 +13,7 @@ public sealed record SharedParts(
 {
     /// <summary>Called with the path of a sandbox in which rules are missing.</summary>
     public Action<string>? Drifted { get; set; }
+
+    /// <summary>Who is told of a sandbox's outside lookups, by its path.</summary>
+    public ImmutableSortedDictionary<string, Func<DnsLookup, Task>>? Observers { get; set; }
 }

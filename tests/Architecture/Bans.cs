@@ -37,13 +37,14 @@ public sealed class Bans
     /// <summary>
     /// They compare clocks, show when something happened, tell Docker from when on it shall send events, or are Akka's clock. WireGuard tells by the
     /// time of day when it last heard a peer; where that is misjudged, the peer's next packet puts it right. An invitation's expiry must survive a restart of its issuer.
-    /// So must a WireGuard client's.
+    /// So must a WireGuard client's, and the time of a recorded connection.
     /// </summary>
     private static readonly string[] ReadersOfTheTimeOfDay =
     [
         "CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PathTestDispatcher.cs",
         "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs", "PeerWriter.cs",
         "ClientChecks.cs", "ClientGateway.cs", "ClientsActor.cs", "MeshClients.cs",
+        "ConnectionsActor.cs", "EgressRecorder.cs", "InboundRecorder.cs",
     ];
 
     [Fact]

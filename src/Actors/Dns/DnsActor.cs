@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
@@ -30,6 +31,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private readonly RepairLog _dnsRepairs;
     private readonly RepairLog _virtualIpRepairs;
     private RunningContainers _running = RunningContainers.None;
+    private LocalContainers _containers = LocalContainers.None;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DnsActor(INameServers servers, ISandboxMemory memory, IActorRef mesh)
@@ -46,6 +48,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
+        Receive<LocalContainers>(WatchLookups);
         Receive<CheckHealth>(_ => OnCheckHealth());
         Receive<Drifted>(OnDrifted);
         Receive<Applied>(OnApplied);
@@ -68,6 +71,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         _saved.Read();
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
+        LocalContainersActor.Subscribe(Context);
         Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
         // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);
@@ -179,7 +183,14 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         Forget(request.Endpoint, except: sandbox);
         sandbox.Endpoints[request.Endpoint] = request.Network;
+        WatchLookups(_containers);
         return sandbox;
+    }
+
+    private void WatchLookups(LocalContainers containers)
+    {
+        _containers = containers;
+        _servers.WatchLookups(NameResolved.ObserversOf(containers, _sandboxes.Values, Context.System.EventStream));
     }
 
     private void OnRunning(RunningContainers running)

@@ -12,6 +12,10 @@ public interface INameServers
     /// <param name="drifted">Called with the sandbox's path, from any thread; must not block.</param>
     void WatchRules(Action<string> drifted);
 
+    /// <summary>Reports the outside names that some sandboxes resolve. It replaces an earlier watch.</summary>
+    /// <param name="observers">By the sandbox's path. Each is called from any thread, and the reply awaits it.</param>
+    void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers);
+
     /// <summary>Waits for the sandbox, with a timeout, then serves DNS in it, adopting what a previous daemon left.</summary>
     /// <exception cref="SandboxGoneException">The sandbox did not appear, or ended meanwhile.</exception>
     /// <exception cref="IOException">The kernel returned an error.</exception>

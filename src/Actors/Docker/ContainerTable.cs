@@ -20,7 +20,10 @@ internal sealed record ContainerTable
     /// <summary>When containers were created, renamed or removed. A listing that began earlier misses the change.</summary>
     private ImmutableSortedDictionary<string, Change> Changes { get; init; } = ImmutableSortedDictionary.Create<string, Change>(StringComparer.Ordinal);
 
-    private TimeSpan ListingBegan { get; init; }
+    private TimeSpan? ListingBegan { get; init; }
+
+    /// <summary>False if the engine is known to have no such container.</summary>
+    public bool MayHave(string id) => ListingBegan is null || ById.ContainsKey(id);
 
     /// <summary>Null for an unknown container, and for a renamed one until its new name has been looked up.</summary>
     public EngineContainer? FindCurrent(string id) => Changes.GetValueOrDefault(id) is { State: ChangeState.AwaitsLookup } ? null : ById.GetValueOrDefault(id);

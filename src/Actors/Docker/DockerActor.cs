@@ -245,6 +245,7 @@ public sealed class DockerActor : WorkQueueActor
         _containers = containers;
         _labels.Tell(containers);
         _references.Tell(containers);
+        Context.System.EventStream.Publish(containers);
     }
 
     private void CheckEnded()
@@ -315,6 +316,7 @@ public sealed class DockerActor : WorkQueueActor
         _status = _status with { Reachable = true, Error = "", Version = listed.Listing.Engine.Version };
         Reconcile(listed);
         _containers = _containers.Listed(listed.Listing.Containers, listed.Began);
+        Context.System.EventStream.Publish(_containers);
         Publish(new EngineListed(listed.Listing, listed.Began, _view!, _containers));
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
         ReportProblems();

@@ -82,6 +82,9 @@ public sealed record EngineContainerDetails(
 
     public string Domainname { get; init; } = "";
 
+    /// <summary>The names of its environment variables. Their values may be secrets, and are not kept.</summary>
+    public ImmutableArray<string> VariableNames { get; init; } = [];
+
     /// <summary>What <c>--dns</c> asked for.</summary>
     public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }

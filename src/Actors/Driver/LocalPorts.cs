@@ -54,7 +54,7 @@ internal sealed class LocalPorts
                let endpoint = network.Endpoints.GetValueOrDefault(local)
                let link = endpoint is null ? claimed.GetValueOrDefault(local) : new OverlayLink(local, endpoint.Address, endpoint.Mac)
                where link is not null
-               select link with { AllowEntries = policy.Of(endpoint) },
+               select policy.Apply(link, endpoint),
         ];
         Host = known.FirstOrDefault(endpoint => endpoint.IsHost) is { } host ? Links.First(link => link.Endpoint == host.Id) : null;
         Clients = [.. Links.IntersectBy(known.Where(endpoint => endpoint.IsClient).Select(endpoint => endpoint.Id), link => link.Endpoint)];

@@ -216,7 +216,8 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         bool isNew = !_locals.Current.Contains(endpoint);
         _locals.Claim(link);
         Follow(Pass.Change);
-        link = link with { AllowEntries = LinkOf(endpoint)?.AllowEntries };
+        OverlayLink? planned = LinkOf(endpoint);
+        link = link with { AllowEntries = planned?.AllowEntries, IsWatched = planned?.IsWatched == true };
         KernelResult? result = _plan is null ? null : make(_plan, link);
         if (result is { Succeeded: false } && !_isReviewDue)
         {

@@ -1,6 +1,8 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Policy;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Egress;
@@ -14,49 +16,38 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     /// <summary>The host attribute that is set while a container of the host has a list.</summary>
     public const string HasLists = "egress-lists";
 
-    /// <summary>After this many searches for a starting container's link, they slow down.</summary>
-    private const int QuickPollsMax = 500;
+    /// <summary>Beyond this many lookups that wait for their container's rules, the oldest time out.</summary>
+    private const int WaitingLookupsMax = 1024;
 
-    private static readonly TimeSpan s_quickPoll = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan s_slowPoll = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_startDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly IEgressKernel _kernel;
-    private readonly IEngine _engine;
-    private readonly IContainerProcesses _processes;
     private readonly EgressSettings _settings;
     private readonly MeshNodeParts _parts;
-    private readonly EgressEndpoints _endpoints = new();
-    private readonly HashSet<string> _searches = [];
+    private readonly EgressRecorder _recorder;
+    private readonly List<NameResolved> _waiting = [];
+    private LocalContainers? _local;
     private ImmutableSortedSet<NodeId> _dead = [];
     private ImmutableArray<EgressContainer> _containers = [];
     private ImmutableArray<int> _filtered = [];
+    private ImmutableArray<string> _savedRulesets = [];
     private List<Problem> _problems = [];
     private EgressSite? _site;
     private bool _hasReadKernel;
     private bool _inheritsHold;
-    private bool _isListing;
-    private int _polls;
     private long _starts;
 
-    public EgressActor(
-        IEgressKernel kernel,
-        IEngine engine,
-        IContainerProcesses processes,
-        EgressSettings settings,
-        MeshNodeParts parts)
+    public EgressActor(IEgressKernel kernel, EgressSettings settings, MeshNodeParts parts)
         : base(new("egress-lists", TimeSpan.FromSeconds(5)) { FollowsFirewall = true }, parts.Mesh)
     {
         _kernel = kernel;
-        _engine = engine;
-        _processes = processes;
         _settings = settings;
         _parts = parts;
+        _recorder = new(kernel, Context.System.Scheduler);
+        Receive<LocalContainers>(OnContainers);
         Receive<ContainerJoining>(OnJoining);
         Receive<BridgeReady>(ready => Enforce(ready.Asker));
-        Receive<EngineEvent>(OnEngineEvent);
-        Receive<Poll>(_ => OnPoll());
-        Receive<Listed>(OnListed);
-        Receive<Found>(OnFound);
+        Receive<NameResolved>(OnResolved);
         Receive<GetEgressStatus>(_ => OnGetStatus());
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<Acknowledged>(_ => { });
@@ -67,44 +58,48 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
     protected override bool IsReady => _hasReadKernel;
 
-    private bool HoldsNewLinks => !_settings.IsDryRun
-        && _endpoints.Sandboxes.Any(one => one.IsStarting && (one.HasList || (_inheritsHold && !one.AreLabelsKnown)));
+    private bool HoldsNewLinks =>
+        !_settings.IsDryRun && (_inheritsHold || _local!.All.Any(one => one.IsStarting && one.NeedsRules));
 
     private bool IsNeeded => !_settings.ExitFor.Rules.IsEmpty
         || !_filtered.IsEmpty
         || _inheritsHold
-        || _endpoints.All.Any(one => one.Label is not null || one.NetworkList is not null);
+        || _local!.All.Any(one => one.NeedsRules);
 
-    public static FeatureActor Feature(
-        IEgressKernel kernel, IEngine engine, IContainerProcesses processes, EgressSettings settings) =>
-        FeatureActor.Of("egress-lists", (_, parts) => new EgressActor(kernel, engine, processes, settings, parts)) with
-        {
-            IsJoinHook = true,
-        };
+    public static FeatureActor Feature(IEgressKernel kernel, EgressSettings settings)
+    {
+        FeatureActor feature = FeatureActor.Of("egress-lists", (_, parts) => new EgressActor(kernel, settings, parts));
+        return feature with { IsJoinHook = true };
+    }
 
     protected override void PreStart()
     {
         base.PreStart();
         Context.System.EventStream.Subscribe<MembershipView>(Self);
-        Context.System.EventStream.Subscribe<EngineEvent>(Self);
+        Context.System.EventStream.Subscribe<NameResolved>(Self);
+        LocalContainersActor.Subscribe(Context);
         _parts.Membership.Tell(new GetMembershipView());
     }
 
-    protected override bool IsAffected(MeshView former, MeshView view) => _endpoints.Follow(view)
-        || !ReferenceEquals(former.Attributes, view.Attributes)
-        || !HostPaths.AreSame(former, view);
+    protected override bool IsAffected(MeshView former, MeshView view) =>
+        !ReferenceEquals(former.Attributes, view.Attributes) || !HostPaths.AreSame(former, view);
 
     protected override KernelResult Apply(EgressPlan desired) => _kernel.Reconcile(desired);
 
     protected override KernelResult Remove() => _kernel.Remove();
 
-    protected override IEnumerable<Problem> Problems() => _problems.DistinctBy(problem => problem.Key);
+    protected override IEnumerable<Problem> Problems() => _containers
+        .Where(one => one.Links.Any(link => _kernel.LearnedBy(link.Index).Count >= LearnedAddresses.CountMax))
+        .Select(one => EgressProblems.NamesFull.Raise(one.Name, one.Name))
+        .Concat(_savedRulesets.Select(file => EgressProblems.SavedRuleset.Raise(file, file)))
+        .Concat(_problems)
+        .DistinctBy(problem => problem.Key);
 
     protected override EgressPlan? Desire()
     {
-        MeshView view = _endpoints.View!;
+        MeshView view = View!;
         _containers = [];
-        _problems = [.. OutdatedHosts(view)];
+        _problems = [.. ContainerLists.OutdatedHosts(view)];
         if (!IsNeeded)
         {
             return null;
@@ -114,85 +109,73 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         EgressSite site = _site ?? EgressSite.Empty;
         List<FilteredLink> filtered = [];
         List<ContainerLink> open = [];
-        foreach (EgressSandbox sandbox in _endpoints.Sandboxes)
+        bool isHolding = HoldsNewLinks;
+
+        // A watched container stays held until its address is known.
+        foreach (LocalContainer local in _local!.All.Where(one => !(one.IsWatched && one.IsStarting)))
         {
-            if (sandbox.HasList)
+            if (local.MayHaveList)
             {
-                EgressContainer container = sandbox.Describe(exits, site);
-                bool isRouted = sandbox.RoutedNetwork is not null;
+                EgressContainer container = ContainerLists.Describe(local, exits, site);
+                bool isRouted = ContainerLists.RoutedNetworkOf(local) is not null;
                 filtered.AddRange(container.Links.Select(link => new FilteredLink(link, container.Routes, isRouted)));
                 _containers = _containers.Add(container);
-                _problems.AddRange(ProblemsOf(container, exits));
+                _problems.AddRange(ContainerLists.ProblemsOf(container, exits));
             }
-            else
+            else if (local.Labels is not null || !_inheritsHold)
             {
                 // Rules that a previous daemon wrote may come from a label.
-                open.AddRange(sandbox.Links.Where(link => sandbox.AreLabelsKnown || !_filtered.Contains(link.Index)));
+                open.AddRange((local.Links?.Links ?? [])
+                    .Where(link => _filtered.Contains(link.Index) ? local.Labels is not null : isHolding));
             }
         }
+
+        LocalContainer[] watched = [.. _local.All.Where(one => one.IsWatched && !one.HasExited)];
 
         // A link that keeps its rules may be using an exit host.
         bool needsTransit = !_settings.ExitFor.Rules.IsEmpty || filtered.Count > 0 || !_filtered.IsEmpty;
         return new(
             [.. filtered.OrderBy(one => one.Routes is null).DistinctBy(one => one.Link)],
             [.. open.Except(filtered.Select(one => one.Link))],
-            HoldsNewLinks,
+            isHolding,
             _settings,
             site,
             needsTransit ? exits.Transit : null)
         {
             Starts = _starts,
+            Watched = [.. watched.SelectMany(one => one.Links?.GatewayAddresses ?? [])],
+            KeepsWatched = watched.Any(one => one is { Links: null, IsStarting: false, ProcessId: null }),
         };
     }
 
     protected override void OnDue(Pass pass)
     {
-        if (View is not null)
-        {
-            _endpoints.Follow(View);
-        }
-
-        if (_endpoints.View is not { } view)
+        if (View is not { } view || _local is null)
         {
             return;
         }
 
-        ListLabels();
         KernelResult reading = new();
+        if (pass == Pass.Periodic)
+        {
+            PublishCounts();
+            reading.Try(KernelObject.Setting, "saved rules", () => _savedRulesets = _kernel.FindSavedRulesets());
+        }
+
         reading.Try(KernelObject.Rules, Title, () => ReadKernel(pass));
         Reconcile(pass);
         Record(reading);
         _filtered = [.. _filtered.Union(Applied?.Filtered.Select(one => one.Link.Index) ?? [])];
         Announce(view, ExitHosts.Offer, _settings.ExitFor.Rules.IsEmpty ? "" : $"{_settings.ExitFor}");
         Announce(view, HasLists, _containers.IsEmpty ? "" : "true");
-        SchedulePoll();
+        _waiting.RemoveAll(TryOpen);
     }
 
-    private static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
-        from host in view.Nodes.Values
-        where host.Revision < ProtocolRevision.PairKeys
-        from network in view.Networks.Values
-        where !network.Closing && EgressContainer.ListOf(network.Record) is not null
-        select EgressProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
-
-    private static IEnumerable<Problem> ProblemsOf(EgressContainer container, ExitHosts exits)
-    {
-        string name = container.Name;
-        if (container.List.Error is { } error)
-        {
-            yield return EgressProblems.Invalid.Raise(name, (name, error, EgressList.Expected));
-        }
-
-        if (container.Bypass is { } bypass)
-        {
-            yield return EgressProblems.NotEnforced.Raise(name, (name, bypass));
-        }
-
-        foreach (Problem problem in container.List.Rules.SelectMany(rule => exits.ProblemsOf(rule, name)))
-        {
-            yield return problem;
-        }
-    }
+    /// <summary>Whether a previous daemon may have begun its hold for this container.</summary>
+    private static bool MayBeAwaited(LocalContainer container) =>
+        !container.HasExited
+        && container.Networks.Any(network => !network.Internal)
+        && (container.Labels is null || (container.NeedsRules && container.Links is not { HasGateway: true }));
 
     private void ReadKernel(Pass pass)
     {
@@ -200,10 +183,6 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         {
             (_filtered, _inheritsHold) = _kernel.ReadState();
             _hasReadKernel = true;
-            foreach (EgressEndpoint endpoint in _endpoints.All.Where(one => _inheritsHold && !one.Network.Internal))
-            {
-                endpoint.IsStarting = true;
-            }
         }
         else if (pass == Pass.Periodic && !_filtered.IsEmpty)
         {
@@ -217,78 +196,39 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         }
 
         _site = pass == Pass.Change && _site is not null ? _site : _kernel.ReadSite();
-        _site = _site.WithAdvertised(_endpoints.View!.Nodes.GetValueOrDefault(_endpoints.View.Self)?.Vtep);
-        FindLinks(isResync: pass != Pass.Change);
-        _inheritsHold &= HoldsNewLinks;
+        _site = _site.WithAdvertised(View!.Nodes.GetValueOrDefault(View.Self)?.Vtep);
+        _inheritsHold &= _local!.All.Any(MayBeAwaited);
     }
 
-    /// <summary>A container without a list is read only if its link may be held, or may have a former list.</summary>
-    private void FindLinks(bool isResync)
+    private void OnContainers(LocalContainers containers)
     {
-        bool isHolding = HoldsNewLinks;
-        IEnumerable<int> known = _endpoints.Sandboxes.SelectMany(one => one.Links).Select(link => link.Index);
-        bool hasUnclaimed = isResync && _filtered.Except(known).Any();
-        foreach (EgressSandbox sandbox in _endpoints.Sandboxes)
+        if (_recorder.LosesAny(containers))
         {
-            // Until its labels are known, a container that started under the previous daemon stays held.
-            bool mayRelease = isHolding && sandbox.IsStarting && (sandbox.AreLabelsKnown || !_inheritsHold);
-            foreach (EgressEndpoint endpoint in sandbox.Endpoints)
-            {
-                bool isDue = isResync || endpoint.IsStarting || endpoint.Links is null;
-                if (isDue && (sandbox.HasList || mayRelease || (hasUnclaimed && sandbox.AreLabelsKnown)))
-                {
-                    FindLinks(endpoint);
-                }
-            }
+            PublishCounts();
         }
-    }
 
-    private void FindLinks(EgressEndpoint endpoint)
-    {
-        string id = endpoint.ContainerId;
-        if (endpoint.SandboxPath is { } path && (endpoint.IsStarting || !endpoint.HasExited))
-        {
-            endpoint.Links = _kernel.FindLinks(path);
-            endpoint.IsStarting &= endpoint.Links is { } links ? !links.HasGateway : !endpoint.HasExited;
-        }
-        else if (endpoint.HasExited)
-        {
-            endpoint.IsStarting = false;
-        }
-        else if (id.Length > 0 && _searches.Add(id))
-        {
-            Await(
-                _processes.FindAsync(id, CancellationToken.None),
-                process => new Found(id, process, "it has no process"),
-                failure => new Found(id, 0, failure.Message));
-        }
+        _local = containers;
+        _recorder.Follow(containers);
+        Coalesce(Pass.Change);
     }
 
     private void OnJoining(ContainerJoining joining)
     {
-        _endpoints.Follow(joining.View);
-        EgressEndpoint[] joined = [.. joining.Endpoints.Select(_endpoints.Find).OfType<EgressEndpoint>()];
-        foreach (EgressEndpoint endpoint in joined)
+        if (_local is null || View is null)
         {
-            endpoint.SandboxPath = joining.SandboxPath;
-            endpoint.Links = null;
-            endpoint.HasExited = false;
-            endpoint.IsStarting = !endpoint.Network.Internal;
-            if (joining.Labels is { } labels)
-            {
-                endpoint.ReadLabels(labels);
-            }
+            // This actor has just started, and has asked for both.
+            Context.System.Scheduler.ScheduleTellOnce(s_startDelay, Self, joining, Sender);
+            return;
         }
 
-        _polls = 0;
-        if (!_endpoints.Sandboxes.Any(one => one.HasList && one.Endpoints.Any(joined.Contains)))
+        LocalContainer? container = joining.Endpoints.Select(_local.With).FirstOrDefault(one => one is not null);
+        if (container is not { NeedsRules: true })
         {
             Sender.Tell(Acknowledged.Instance);
             return;
         }
 
-        FindStartingLinks();
-        if (Array.Find(joined, one => one.IsStarting) is not { } starting)
+        if (!container.IsStarting)
         {
             Enforce(Sender);
             return;
@@ -296,8 +236,10 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
         // Only the hold of a bridge that exists outlasts a flush.
         BridgeReady reply = new(Sender);
+        EndpointId outward = joining.Endpoints.Where(container.Endpoints.Contains)
+            .MinBy(id => container.Networks[container.Endpoints.IndexOf(id)].Internal);
         _parts.Of<GatewayBridgeActor>().Tell(joining.UsesOwnGateway
-            ? new ReserveOwnGateway(starting.Id, reply)
+            ? new ReserveOwnGateway(outward, reply)
             : new AwaitEngineGateway(reply));
     }
 
@@ -316,93 +258,47 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             : Acknowledged.Instance);
     }
 
-    /// <summary>Another driver's network makes Docker add or remove the gateway link without a join.</summary>
-    private void OnEngineEvent(EngineEvent happened)
+    private void OnResolved(NameResolved resolved)
     {
-        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
-            && happened.Driver != EngineNames.Driver
-            && _endpoints.Sandboxes.Any(one => one.ContainerId == happened.ContainerId && one.HasList))
+        if (!TryOpen(resolved))
         {
-            Coalesce(Pass.Resync);
+            _waiting.Add(resolved);
+            _waiting.RemoveRange(0, Math.Max(0, _waiting.Count - WaitingLookupsMax));
         }
     }
 
-    private void SchedulePoll()
+    /// <returns>False if the lookup must wait for its container's rules.</returns>
+    private bool TryOpen(NameResolved resolved)
     {
-        if (_endpoints.Sandboxes.Any(one => one.IsStarting && one.HasList))
+        LocalContainer? container = _local?.With(resolved.Endpoint);
+        bool isEarly = container is { NeedsRules: true, HasExited: false }
+            and ({ Labels: null } or { IsStarting: true } or { Links: null, ProcessId: not 0 });
+        if (isEarly || !IsReady || IsQueued(Pass.Change))
         {
-            StartOnce(nameof(Poll), new Poll(), _polls < QuickPollsMax ? s_quickPoll : s_slowPoll);
+            return false;
         }
+
+        if (container?.Links?.GatewayLink is { } link)
+        {
+            _recorder.Note(container, resolved.Lookup);
+            KernelResult result = new();
+            result.Try(KernelObject.Entry, "domain names", () => _kernel.Learn(link.Index, resolved.Lookup));
+            Record(result);
+        }
+
+        resolved.Opened?.TrySetResult();
+        return true;
     }
 
-    private void OnPoll()
+    private void PublishCounts()
     {
-        _polls = Math.Min(_polls + 1, QuickPollsMax);
-        int starting = _endpoints.All.Count(one => one.IsStarting);
-        FindStartingLinks();
-        if (_endpoints.All.Count(one => one.IsStarting) < starting)
+        if (Applied is { } plan)
         {
-            OnDue(Pass.Change);
+            KernelResult reading = new();
+            reading.Try(KernelObject.Entry, "counters", () =>
+                Context.System.EventStream.Publish(new ConnectionsCounted(_recorder.Take(View!, plan.Site))));
+            Record(reading);
         }
-
-        SchedulePoll();
-    }
-
-    private void FindStartingLinks()
-    {
-        KernelResult reading = new();
-        reading.Try(KernelObject.Link, Title, () => FindLinks(isResync: false));
-        Record(reading);
-    }
-
-    private void ListLabels()
-    {
-        if (!_isListing && _endpoints.All.Any(one => !one.AreLabelsKnown && one.ContainerId.Length > 0))
-        {
-            _isListing = true;
-            Await(
-                _engine.ListContainersAsync(CancellationToken.None),
-                containers => new Listed(containers, null),
-                failure => new Listed([], failure.Message));
-        }
-    }
-
-    /// <summary>The next pass asks again for labels that are still unknown.</summary>
-    private void OnListed(Listed listed)
-    {
-        _isListing = false;
-        if (listed.Error is { } error)
-        {
-            Log.Debug("{0}: the containers' labels are not known yet: {1}", Title, error);
-        }
-
-        ILookup<string, EgressEndpoint> unknown =
-            _endpoints.All.Where(one => !one.AreLabelsKnown).ToLookup(one => one.ContainerId);
-        foreach (EngineContainer container in listed.Containers)
-        {
-            foreach (EgressEndpoint endpoint in unknown[container.Id])
-            {
-                endpoint.ReadLabels(container.Labels);
-                Coalesce(Pass.Change);
-            }
-        }
-    }
-
-    private void OnFound(Found found)
-    {
-        _searches.Remove(found.ContainerId);
-        if (found.Process == 0)
-        {
-            Log.Debug("{0}: container {1}: {2}", Title, EndpointRecord.ShortId(found.ContainerId), found.Error);
-            return;
-        }
-
-        foreach (EgressEndpoint endpoint in _endpoints.All.Where(one => one.ContainerId == found.ContainerId))
-        {
-            endpoint.SandboxPath ??= $"/proc/{found.Process}/ns/net";
-        }
-
-        Coalesce(Pass.Change);
     }
 
     private void OnMembers(MembershipView members)
@@ -421,16 +317,11 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
     private void OnGetStatus()
     {
-        ImmutableArray<EgressRefusal> refusals = [];
-        if (!_containers.IsEmpty)
-        {
-            IEnumerable<ContainerLink> links = _containers.SelectMany(container => container.Links);
-            KernelResult reading = new();
-            reading.Try(KernelObject.Entry, "refusals", () => refusals = _kernel.ReadRefusals(links));
-            Record(reading);
-        }
-
-        Sender.Tell(new EgressStatus(_containers, refusals, _site ?? EgressSite.Empty, _settings.IsDryRun));
+        PublishCounts();
+        IEnumerable<EgressContainer> containers = _containers.Select(
+            one => one with { Learned = [.. one.Links.SelectMany(link => _kernel.LearnedBy(link.Index))] });
+        LocalContainers local = _local ?? LocalContainers.None;
+        Sender.Tell(new EgressStatus([.. containers], local, _site ?? EgressSite.Empty, _settings.IsDryRun));
     }
 
     private void Announce(MeshView view, string attribute, string value)
@@ -441,11 +332,5 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         }
     }
 
-    private sealed record Poll;
-
     private sealed record BridgeReady(IActorRef Asker);
-
-    private sealed record Listed(ImmutableArray<EngineContainer> Containers, string? Error);
-
-    private sealed record Found(string ContainerId, int Process, string Error);
 }

@@ -1,3 +1,5 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Egress;
@@ -12,12 +14,19 @@ public interface IEgressKernel : IBlockingAdapter
     /// <exception cref="IOException">The kernel cannot be read.</exception>
     EgressSite ReadSite();
 
-    /// <exception cref="IOException">The kernel cannot be read.</exception>
-    ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links);
+    /// <summary>The firewall's files into which somebody has saved tables that name our links.</summary>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    ImmutableArray<string> FindSavedRulesets();
 
-    /// <returns>Null if there is no such namespace, yet or any more.</returns>
+    /// <summary>Reads and resets the counters of these links and addresses, and those of an exit host.</summary>
     /// <exception cref="IOException">The kernel cannot be read.</exception>
-    SandboxLinks? FindLinks(string sandboxPath);
+    ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched);
+
+    /// <summary>Opens a lookup's addresses for a link, if its list has the name.</summary>
+    /// <exception cref="IOException">The kernel refused. The next reconcile opens them.</exception>
+    void Learn(int link, DnsLookup lookup);
+
+    IReadOnlyCollection<LearnedAddress> LearnedBy(int link);
 
     /// <summary>A link that the plan does not mention keeps its rules for as long as it exists.</summary>
     KernelResult Reconcile(EgressPlan plan);
@@ -25,14 +34,8 @@ public interface IEgressKernel : IBlockingAdapter
     KernelResult Remove();
 }
 
-/// <summary>To the egress actor. Reply: <see cref="EgressStatus"/>.</summary>
+/// <summary>To the egress actor, which publishes its counts first. Reply: <see cref="EgressStatus"/>.</summary>
 public sealed record GetEgressStatus;
 
 public sealed record EgressStatus(
-    ImmutableArray<EgressContainer> Containers, ImmutableArray<EgressRefusal> Refusals, EgressSite Site, bool IsDryRun)
-{
-    /// <summary>A container's refusals, those with the most packets first.</summary>
-    public IEnumerable<EgressRefusal> RefusalsOf(EgressContainer container) => Refusals
-        .Where(refusal => container.Links.Any(link => link.Index == refusal.LinkIndex))
-        .OrderByDescending(refusal => refusal.Packets);
-}
+    ImmutableArray<EgressContainer> Containers, LocalContainers Local, EgressSite Site, bool IsDryRun);

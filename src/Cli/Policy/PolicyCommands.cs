@@ -11,6 +11,7 @@ public static class PolicyCommands
     {
         Listing(context),
         Explaining(context),
+        SuggestCommand.Create(context),
     };
 
     private static Command Listing(CliContext context)
@@ -25,7 +26,7 @@ public static class PolicyCommands
     private static Command Explaining(CliContext context)
     {
         Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
-        Argument<string> to = new("TO") { Description = "Another container on its network, or an outside address" };
+        Argument<string> to = new("TO") { Description = "Another container on its network, an outside address or a domain name" };
         Argument<string?> port = new("PORT")
         {
             Description = "The destination port, such as 5432 or 53/udp. It may also follow TO, as in db:5432",
@@ -80,7 +81,11 @@ public static class PolicyCommands
 
         if (outbound.Length > 0)
         {
-            output.Write(inbound.Length > 0 ? output.NewLine : "");
+            if (inbound.Length > 0)
+            {
+                output.WriteLine();
+            }
+
             PrintTable(output, "MAY CONNECT TO", outbound);
         }
 
@@ -95,13 +100,25 @@ public static class PolicyCommands
         ["NETWORK", "CONTAINER", rules, "DENIED IN THE LAST HOUR"],
         rows.Select(row => new[]
         {
-            row.Network,
-            row.Container,
-            row.LetsOut ?? (row.LetsIn.IsEmpty ? "nothing" : string.Join(", ", row.LetsIn)),
+            row.IsExit ? "(exit host)" : row.Network,
+            row.IsExit ? $"any on {row.Container}" : row.Container,
+            RulesOf(row),
             string.Join(", ", row.Refused.Select(Describe)),
         }));
 
-    private static string Describe(RefusedRow refused) => refused.To is null
-        ? $"{refused.What} from {refused.From} ({refused.Packets})"
-        : $"{refused.What} to {refused.To} ({refused.Packets})";
+    private static string RulesOf(PolicyRow row) => row switch
+    {
+        { Ended: true } => "(ended)",
+        { LetsOut: { } list } => list,
+        { LetsIn.IsEmpty: true } => "nothing",
+        _ => string.Join(", ", row.LetsIn),
+    };
+
+    private static string Describe(RefusedRow one) => one switch
+    {
+        { To: null } => $"{one.What} from {one.From} ({one.Packets})",
+        { Dropped: true } => $"{one.What} to {one.To} ({one.Packets}, by this host's firewall or routes)",
+        { Name: null } => $"{one.What} to {one.To} ({one.Packets})",
+        _ => $"{one.What} to {one.To} [{one.Name}] ({one.Packets})",
+    };
 }

@@ -23,6 +23,7 @@ internal static class AskableRoutes
         ("GET", "/meshnet/doctor"),
         ("GET", "/meshnet/config"),
         ("GET", "/meshnet/policy"),
+        ("GET", "/meshnet/connections"),
         ("GET", "/meshnet/egress/*/*"),
         ("GET", "/meshnet/ingress"),
         ("GET", "/meshnet/bridges"),

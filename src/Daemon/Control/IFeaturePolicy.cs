@@ -8,9 +8,6 @@ public interface IFeaturePolicy
     /// <summary>The hosts that have rows to list.</summary>
     IEnumerable<NodeId> HostsIn(MeshView view);
 
-    /// <summary>Lists this host's containers to which the feature applies rules.</summary>
-    Task<PolicyRow[]> ListAsync(IMeshControl control, CancellationToken cancellation);
-
     /// <returns>Null if the destination is not of this feature's kind.</returns>
     Task<PolicyAnswer?> ExplainAsync(
         IMeshControl control, string from, string destination, string port, CancellationToken cancellation);

@@ -34,6 +34,9 @@ public static class TraceSearch
             : FindContainers(view, from, target.Name) with { Port = target.Port?.ToString() };
     }
 
+    /// <summary>Whether the text stands for an endpoint.</summary>
+    public static bool IsKnown(MeshView view, string text) => Matches(view, text).Length > 0;
+
     /// <summary>A container by any of its endpoints; of a service, one container.</summary>
     public static EndpointView FindOne(MeshView view, string text) =>
         Sources(view, text).FirstOrDefault()?.Endpoint ?? throw NoPair(view, (text, []), (text, []));

@@ -98,6 +98,7 @@ internal static class EngineRecords
             NetworkMode = details.HostConfig?.NetworkMode ?? "",
             Hostname = details.Config?.Hostname ?? "",
             Domainname = details.Config?.Domainname ?? "",
+            VariableNames = [.. Present(details.Config?.Env).Select(variable => variable.Split('=')[0])],
             DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],
         };
     }

@@ -6,6 +6,9 @@ namespace MeshNet.Features.Docker;
 
 public static class DockerFeature
 {
+    public static readonly Feature Containers =
+        new(host => LocalContainersActor.Feature(new SandboxReader(host.Gateway), host.Processes));
+
     public static readonly Feature Events = new(
         host => DockerActor.Feature(host.Engine, host.Processes),
         new ProblemFeature("Docker",
@@ -20,7 +23,7 @@ public static class DockerFeature
             "Labels",
             [
                 LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
-                LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
+                LabelProblems.OpenToAll, LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
             ]),
         new ProblemFeature(
             "Containers",

@@ -3,6 +3,7 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -22,6 +23,17 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             ? address
             : null;
 
+    /// <returns>Null unless the text is a domain name that is not the mesh's, nor in one of its networks.</returns>
+    public static string? FindName(MeshView view, string text)
+    {
+        string name = NameComparer.Fold(text).TrimEnd('.');
+        bool isOurs = view.Networks.Values.Select(network => network.Record.Name)
+            .Concat(view.Nodes.Values.Select(host => host.Name))
+            .Append(NameTable.Domain)
+            .Any(domain => $".{NameComparer.Fold(text)}".EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase));
+        return DomainPattern.IsName(name) && !isOurs && !TraceSearch.IsKnown(view, text) ? name : null;
+    }
+
     /// <summary>The networks of an endpoint's container.</summary>
     public static NetworkRecord[] NetworksOf(MeshView view, EndpointView endpoint) =>
     [
@@ -40,7 +52,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             .Describe(
                 "Says whether a container of this host may connect to an outside address, and why",
                 RouteParameter.From,
-                new("to", "An address outside of the mesh's networks", "203.0.113.10"),
+                new("to", "A domain name, or an address outside of the mesh's networks", "203.0.113.10"),
                 new("port", "The destination port", "443") { IsRequired = true });
 
     /// <exception cref="ControlException">An argument is invalid, or the container is on another host.</exception>
@@ -48,34 +60,54 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
         PortRange wanted = ParsePort(port);
-        IPAddress address = FindOutside(view, to)
-            ?? throw ControlException.BadRequest($"'{to}' is not an address outside of the mesh's networks");
+        string? name = FindName(view, to);
+        IPAddress? address = FindOutside(view, to);
+        if (name is null && address is null)
+        {
+            throw ControlException.BadRequest($"'{to}' is not an address outside of the mesh's networks");
+        }
+
         EndpointView endpoint = TraceSearch.FindOne(view, from);
         if (endpoint.Owner != view.Self || !endpoint.IsContainer)
         {
             throw ControlException.NotFound($"'{from}' is not a container of this host: see 'meshnet endpoint ls'");
         }
 
+        address ??= await ResolveAsync(endpoint, name!, cancellation).ConfigureAwait(false);
         EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
         EgressContainer? container = status.Containers.FirstOrDefault(one => one.Endpoints.Contains(endpoint.Id));
         NetworkRecord[] networks = NetworksOf(view, endpoint);
-        bool isInternal = networks.All(network => network.Internal);
+        bool isInternal = networks.All(network => network.Internal) && container is not { IsBypassed: true };
         (bool isAllowed, string reason) = isInternal
             ? (false, "its networks in the mesh are internal")
-            : container?.Explain(address, wanted, status.Site) ?? (true, "it has no egress list");
+            : container?.Explain(address, wanted, status.Site, name) ?? (true, "it has no egress list");
         bool isUnlisted = container is not null && container.FindRoute(address, wanted, status.Site) is null;
         bool isDryRun = status.IsDryRun && isUnlisted && !isInternal;
         string note = isDryRun ? " (its host is in a dry run, so the connection passes for now)" : "";
-        if (!isAllowed && container?.Bypass is { } bypass)
+        if (container is { IsBypassed: false, Bypass: { } bypass })
         {
             note += $". But it can bypass the list, because {bypass}";
         }
 
         string place = $"{wanted.Protocol}/{wanted.Numbers}";
-        return new(networks[0].Name, endpoint.Title, $"{address}", place, isAllowed, reason + note)
+        return new(networks[0].Name, endpoint.Title, name ?? $"{address}", place, isAllowed, reason + note)
         {
             DryRun = isDryRun,
+            Address = name is null ? null : $"{address}",
+            Bypass = container is { IsBypassed: true } ? container.Bypass : null,
         };
+    }
+
+    private async Task<IPAddress> ResolveAsync(EndpointView endpoint, string name, CancellationToken cancellation)
+    {
+        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
+        if (status.Local.With(endpoint.Id)?.ProcessId is not (> 0 and int process))
+        {
+            throw ControlException.NotFound($"{endpoint.Title} has no process to look {name} up in: give an address");
+        }
+
+        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false)
+            ?? throw ControlException.NotFound($"'{name}' is no container, and has no address in {endpoint.Title}");
     }
 
     private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(

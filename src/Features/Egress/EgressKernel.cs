@@ -3,8 +3,8 @@ using MeshNet.Dns;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
-using MeshNet.Linux.Interop;
-using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Egress;
@@ -14,11 +14,19 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
     /// <summary>Docker reads the second file if the first names only systemd-resolved's stub.</summary>
     private static readonly string[] s_resolverFiles = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];
 
-    private readonly EgressHost _rules = new(host);
+    private readonly EgressHost _rules = new(host, TimeProvider.System);
+    private readonly SavedRulesets _saved = new(SavedRulesets.Usual);
+
+    public ImmutableArray<string> FindSavedRulesets() => _saved.FindWithLinks();
 
     public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => _rules.ReadState();
 
-    public ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links) => _rules.ReadRefusals(links);
+    public ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched) =>
+        _rules.TakeCounts(links, watched);
+
+    public void Learn(int link, DnsLookup lookup) => _rules.Learn(link, lookup);
+
+    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _rules.LearnedBy(link);
 
     public KernelResult Reconcile(EgressPlan plan) => _rules.Ensure(plan);
 
@@ -32,27 +40,5 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
             .Concat((DockerdConfiguration.Find()?.List("dns") ?? []).Select(AddressText.Address).OfType<IPAddress>())
             .Where(server => !IPAddress.IsLoopback(server) && !server.IsIPv6LinkLocal && !server.IsIPv4MappedToIPv6);
         return new(EgressLinks.LocalRanges(host.Netlink), [.. resolvers.Distinct()]);
-    }
-
-    public SandboxLinks? FindLinks(string sandboxPath)
-    {
-        using NetworkNamespace? sandbox = TryOpen(sandboxPath)
-            ?? EngineMounts.OfThisHost.Translate(sandboxPath).Select(TryOpen).FirstOrDefault(one => one is not null);
-        return sandbox is null || sandbox.Inode == host.Namespace.Inode
-            ? null
-            : EgressLinks.Read(host.Netlink, sandbox);
-    }
-
-    private static NetworkNamespace? TryOpen(string path)
-    {
-        try
-        {
-            return File.Exists(path) ? NetworkNamespace.Open(path) : null;
-        }
-        catch (SystemCallException)
-        {
-            // Docker has not mounted the namespace yet, or the process has ended. If that lasts, a problem says so.
-            return null;
-        }
     }
 }

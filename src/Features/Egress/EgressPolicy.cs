@@ -8,33 +8,14 @@ namespace MeshNet.Features.Egress;
 /// <summary>Shows egress lists in <c>meshnet policy</c>.</summary>
 internal sealed class EgressPolicy : IFeaturePolicy
 {
-    /// <limit of="Management" beyond="the smallest counts are left out">
-    /// Refused egress destinations of a container in <c>policy ls</c> and the metrics
-    /// </limit>
-    private const int RefusalsMax = 50;
-
-    public static PolicyRow[] RowsOf(EgressStatus status) =>
-    [
-        .. from container in status.Containers.OrderBy(one => one.Name, StringComparer.Ordinal)
-           let refused = status.RefusalsOf(container).Take(RefusalsMax)
-               .Select(one => new RefusedRow(container.Name, one.What, one.Packets) { To = $"{one.To}" })
-           select new PolicyRow(container.Network, container.Name, [], status.IsDryRun, [.. refused])
-           {
-               LetsOut = $"{container.List}",
-           },
-    ];
-
     public IEnumerable<NodeId> HostsIn(MeshView view) =>
         view.Attributes.Keys.Where(host => view.AttributeOf(host, EgressActor.HasLists).Length > 0);
-
-    public async Task<PolicyRow[]> ListAsync(IMeshControl control, CancellationToken cancellation) =>
-        RowsOf(await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false));
 
     public async Task<PolicyAnswer?> ExplainAsync(
         IMeshControl control, string from, string destination, string port, CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-        if (EgressApi.FindOutside(view, destination) is null)
+        if (EgressApi.FindOutside(view, destination) is null && EgressApi.FindName(view, destination) is null)
         {
             return null;
         }

@@ -14,7 +14,7 @@ internal sealed class EgressTrace : IFeatureTrace
 
     public string Name => "egress";
 
-    public string Usage => "an outside ADDRESS:PORT";
+    public string Usage => "an outside ADDRESS:PORT or NAME:PORT";
 
     public bool TryFindAddress(MeshView view, string destination, PortRange port, out IPAddress? address)
     {
@@ -24,15 +24,17 @@ internal sealed class EgressTrace : IFeatureTrace
 
     public TraceEnds? FindEnds(MeshView view, string from, TraceTarget target)
     {
-        if (from == TraceTarget.ThisHost || EgressApi.FindOutside(view, target.Name) is not { } address)
+        IPAddress? address = EgressApi.FindOutside(view, target.Name);
+        bool isName = target.Port is not null && EgressApi.FindName(view, target.Name) is not null;
+        if (from == TraceTarget.ThisHost || (address is null && !isName))
         {
             return null;
         }
 
         EndpointView endpoint = TraceSearch.FindOne(view, from);
         PortRange port = target.Port ?? throw ControlException.BadRequest(
-            $"{address} is outside of the mesh's networks, so name a port too, as in {new IPEndPoint(address, 443)}");
-        if (IsIngress(view, address, port))
+            $"{address} is outside of the mesh's networks, so name a port too, as in {new IPEndPoint(address!, 443)}");
+        if (address is not null && IsIngress(view, address, port))
         {
             // Where a list may forbid the connection, it is checked before the ingress port's own steps.
             bool mayHaveList = endpoint.IsContainer && view.AttributeOf(endpoint.Owner, EgressActor.HasLists) != "";
@@ -42,19 +44,26 @@ internal sealed class EgressTrace : IFeatureTrace
         }
 
         TraceEnd start = TracePair.Show(view, endpoint);
-        TraceEnd end = start with { Endpoint = $"{address}", Name = $"{address}" };
+        string destination = address?.ToString() ?? target.Name;
+        TraceEnd end = start with { Endpoint = destination, Name = destination };
         return new(EgressApi.NetworksOf(view, endpoint)[0].Name, start, end) { Port = $"{port}", Feature = Name };
     }
 
     public async Task<TraceReport> FollowAsync(TraceEnds ends, ITraceHosts hosts)
     {
         TraceEnd from = ends.From;
+        if (AddressText.Address(ends.To.Name) is null && !hosts.IsPrivileged)
+        {
+            throw ControlException.BadRequest("only 'meshnet trace' looks up a domain name in a container");
+        }
+
         string route = EgressApi.RouteOf(from.Endpoint, ends.To.Name, ends.Port!);
         (PolicyAnswer? answer, string error) =
             await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer).ConfigureAwait(false);
         Problem? fault = answer switch
         {
             null => TraceProblems.HostSilent.Raise(from.Node, ("", from.Node, error)),
+            { Bypass: { } bypass } => EgressProblems.NotEnforced.Raise(from.Name, (from.Name, bypass)),
             { Allowed: true } or { DryRun: true } => null,
             _ => EgressProblems.Denied.Raise(from.Name, (from.Name, $"{answer.To} on {answer.Port}", answer.Reason)),
         };
@@ -64,6 +73,7 @@ internal sealed class EgressTrace : IFeatureTrace
             return TraceRun.Report(ends, [list], [], null);
         }
 
+        ends = ends with { To = ends.To with { Endpoint = answer!.Address ?? ends.To.Endpoint } };
         bool isMeshHost = AddressText.Address(ends.To.Endpoint) is null;
         if (isMeshHost)
         {

@@ -1,8 +1,8 @@
+using MeshNet.Actors.Egress;
+using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Hosting.Configuration;
-using MeshNet.Linux.Overlay;
-using MeshNet.Linux.OverlayRules;
+using MeshNet.Features.Egress;
 
 namespace MeshNet.Features.Policy;
 
@@ -10,29 +10,30 @@ public interface IMeshPolicy
 {
     /// <summary>Lists this host's containers that have a policy.</summary>
     Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation);
+
+    /// <summary>Lists this host's containers that have rules, are watched, or have recorded connections.</summary>
+    Task<ContainerAccess[]> ConnectionsAsync(CancellationToken cancellation);
 }
 
 internal sealed class MeshPolicy(IMeshAccess mesh) : IMeshPolicy
 {
-    public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation)
+    public const string Actor = "the recorder of connections";
+
+    public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
+        (await ReadAsync(cancellation).ConfigureAwait(false)).Rows(mesh.Settings.ExitFor);
+
+    public async Task<ContainerAccess[]> ConnectionsAsync(CancellationToken cancellation) =>
+        (await ReadAsync(cancellation).ConfigureAwait(false)).Containers();
+
+    /// <summary>The egress actor is asked first, which makes it add its latest counts to the history.</summary>
+    private async Task<PolicyReport> ReadAsync(CancellationToken cancellation)
     {
         MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
-        return [.. PolicyReport.Of(view, mesh.Settings.Driver.IsPolicyDryRun, ReadRefusals)];
-    }
-
-    /// <summary>Reads the traffic that this host's containers denied on a network within the last hour.</summary>
-    private ImmutableArray<Refusal> ReadRefusals(NetworkId network)
-    {
-        try
-        {
-            using OverlayHost host = OverlayHosts.Open(mesh.Settings);
-            using OverlayNetwork overlay = host.Open(network.ToString());
-            return overlay.Refusals();
-        }
-        catch (IOException refusal)
-        {
-            throw ControlException.Unavailable(
-                $"the counters of denied packets cannot be read from the kernel: {refusal.Message}", refusal);
-        }
+        EgressStatus egress = await new MeshEgress(mesh).EgressAsync(cancellation).ConfigureAwait(false);
+        GetConnectionHistory question = new(ReadsKernel: true);
+        RecordedConnections history = await mesh
+            .AskAsync<ConnectionsActor, RecordedConnections>(Actor, question, cancellation)
+            .ConfigureAwait(false);
+        return new(view, egress, history);
     }
 }

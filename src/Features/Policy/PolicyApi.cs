@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization.Metadata;
+using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
@@ -17,6 +19,7 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(4);
 
     private readonly SharedAnswers<RefusalReport> _refusals = new(TimeToLive);
+    private readonly SharedAnswers<ConnectionReport> _connections = new(TimeToLive);
 
     private IEnumerable<IFeaturePolicy> Parts => control.Features.Select(one => one.Policy).OfType<IFeaturePolicy>();
 
@@ -34,16 +37,67 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
             _refusals.GetAsync("", () => RefusalsAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists what policies denied on all hosts within the last hour")
             .WithDescription($"Cached for 4 s. At most {RefusalsMax} rows, those with the most packets.");
+        JsonRoutes.Get(writing, "/meshnet/connections", ModelJson.Default.ContainerAccessArray, context =>
+                control.Service<IMeshPolicy>().ConnectionsAsync(context.RequestAborted))
+            .Describe("Lists the rules and the recorded connections of this host's containers");
+        JsonRoutes.Get(reading, "/meshnet/survey/connections", ModelJson.Default.ConnectionReport, context =>
+            _connections.GetAsync("", () => ConnectionsAsync(context.RequestAborted), context.RequestAborted))
+            .Describe("Lists the rules and the recorded connections of the containers of all hosts")
+            .WithDescription("Cached for 4 s.");
     }
 
-    public void Dispose() => _refusals.Dispose();
-
-    private async Task<PolicyRow[]> ListAsync(HttpContext context)
+    public void Dispose()
     {
-        IEnumerable<Task<PolicyRow[]>> lists = Parts.Select(part => part.ListAsync(control, context.RequestAborted))
-            .Prepend(control.Service<IMeshPolicy>().PolicyAsync(context.RequestAborted));
-        return [.. (await Task.WhenAll(lists).ConfigureAwait(false)).SelectMany(rows => rows)];
+        _refusals.Dispose();
+        _connections.Dispose();
     }
+
+    private static IEnumerable<NodeId> HostsWithHistory(MeshView view) =>
+        view.Attributes.Keys.Where(host => view.AttributeOf(host, ConnectionsActor.HasHistory).Length > 0);
+
+    private Task<PolicyRow[]> ListAsync(HttpContext context) =>
+        control.Service<IMeshPolicy>().PolicyAsync(context.RequestAborted);
+
+    /// <returns>By host name. The rows of a host that does not respond are null.</returns>
+    private async Task<(string Host, T[]? Rows)[]> AskAsync<T>(
+        IEnumerable<NodeId> hosts, string route, JsonTypeInfo<T[]> type, CancellationToken cancellation)
+    {
+        MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
+        IEnumerable<Task<HostResult>> questions =
+            from host in hosts
+            where members.Members.GetValueOrDefault(host) is { Status: not MemberStatus.Left }
+            select control.Hosts.AskAsync($"{host}", HostQuestion.Get(route), HostAnswers.Timeout, cancellation);
+        return
+        [
+            .. (await Task.WhenAll(questions).ConfigureAwait(false))
+                .Select(result => (result.Host.Name, HostAnswers.Read(result, type).Answer))
+                .OrderBy(host => host.Name, StringComparer.Ordinal),
+        ];
+    }
+
+    private async Task<ConnectionReport> ConnectionsAsync(CancellationToken cancellation)
+    {
+        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+
+        // A host of 0.4.0 has rules but no such route, and is then named as silent.
+        (string Host, ContainerAccess[]? Rows)[] hosts =
+            await AskAsync(HostsIn(view), "/meshnet/connections", ModelJson.Default.ContainerAccessArray, cancellation)
+                .ConfigureAwait(false);
+        IEnumerable<VirtualIpRow> virtualIps =
+            from network in view.Networks.Values
+            where !network.IsIpamOnly
+            from named in network.NamedAddresses
+            select new VirtualIpRow(network.Record.Name, named.Name, Ipv4.ToText(named.Address));
+        return new(
+            [.. hosts.SelectMany(host => host.Rows ?? [])],
+            [.. virtualIps],
+            [.. hosts.Where(host => host.Rows is null).Select(host => host.Host)]);
+    }
+
+    private IEnumerable<NodeId> HostsIn(MeshView view) => view.Networks.Values.SelectMany(WithPolicy)
+        .Select(endpoint => endpoint.Owner)
+        .Union(Parts.SelectMany(part => part.HostsIn(view)))
+        .Union(HostsWithHistory(view));
 
     private async Task<PolicyAnswer> ExplainAsync(HttpContext context)
     {
@@ -65,20 +119,10 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
     private async Task<RefusalReport> RefusalsAsync(CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-        MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
         NodeId[] owners = [.. view.Networks.Values.SelectMany(WithPolicy).Select(endpoint => endpoint.Owner)];
-        IEnumerable<NodeId> asked = owners.Union(Parts.SelectMany(part => part.HostsIn(view)));
-        HostResult[] results = await Task.WhenAll(asked
-            .Where(owner => members.Members.GetValueOrDefault(owner) is { Status: not MemberStatus.Left })
-            .Select(owner => control.Hosts.AskAsync(
-                owner.ToString(), HostQuestion.Get("/meshnet/policy"), HostAnswers.Timeout, cancellation)))
-            .ConfigureAwait(false);
         (string Host, PolicyRow[]? Rows)[] hosts =
-        [
-            .. results
-                .Select(result => (result.Host.Name, HostAnswers.Read(result, ModelJson.Default.PolicyRowArray).Answer))
-                .OrderBy(host => host.Name, StringComparer.Ordinal),
-        ];
+            await AskAsync(HostsIn(view), "/meshnet/policy", ModelJson.Default.PolicyRowArray, cancellation)
+                .ConfigureAwait(false);
         RefusalRow[] refusals =
         [
             .. from host in hosts
@@ -87,7 +131,10 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
                orderby refused.Packets descending
                let to = refused.To ?? row.Container
                select new RefusalRow(
-                   host.Host, row.Network, refused.From, to, refused.What, refused.Packets, row.DryRun),
+                   host.Host, row.Network, refused.From, to, refused.What, refused.Packets, row.DryRun)
+               {
+                   Name = refused.Name,
+               },
         ];
         ImmutableArray<string> silent = [.. hosts.Where(host => host.Rows is null).Select(host => host.Host)];
         int unreported = owners.Count(owner => silent.Contains(view.Nodes.GetValueOrDefault(owner)?.Name ?? ""));

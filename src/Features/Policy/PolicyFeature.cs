@@ -1,14 +1,46 @@
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Policy;
 using MeshNet.Cli.Policy;
+using MeshNet.Daemon.Control;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Policy;
 
 public static class PolicyFeature
 {
-    /// <summary>The driver's actor enforces policies. This feature shows and explains them.</summary>
-    public static readonly Feature Reports = new(Open: null)
+    /// <summary>The driver's actor enforces policies. This feature records, shows and explains them.</summary>
+    public static readonly Feature Reports = new(Open, new ProblemFeature("Policies", [.. PolicyProblems.All]))
     {
+        Question = new(MeshPolicy.Actor, parts => parts.Of<ConnectionsActor>(), new GetConnectionHistory(false)),
+        Metrics = Observe,
         Service = mesh => new MeshPolicy(mesh),
         Routes = control => new PolicyApi(control),
         Commands = (root, context) => root.Add(PolicyCommands.Create(context)),
     };
+
+    private const string Refused = "meshnet.egress.refused_packets";
+
+    private static FeatureActor Open(HostResources host) =>
+        ConnectionsActor.Feature(new PolicyCounters(host.Overlays), host.Settings.Driver.IsPolicyDryRun);
+
+    private static void Observe(FigureReader read)
+    {
+        read.AllowSeries(FigureReader.PeerSeriesMax, Refused);
+        read.Counter(
+            Refused,
+            "Packets that a container's egress list refused. A series ends an hour after its last packet.",
+            ReadRefused);
+    }
+
+    private static Values ReadRefused(Figures now)
+    {
+        IEnumerable<ConnectionRecord> refusals =
+            (now.Told?.Of<RecordedConnections>()?.Refusals(ConnectionDirection.Outbound) ?? [])
+            .GroupBy(one => one.Owner.Name)
+            .SelectMany(same => same.Take(PolicyReport.RefusalsMax));
+        return Values.Of(refusals, one => new()
+        {
+            { one.Count, "container", one.Owner.Name, "destination", one.Peer, "port", one.What },
+        });
+    }
 }

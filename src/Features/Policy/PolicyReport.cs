@@ -1,51 +1,125 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Egress;
+using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
-using MeshNet.Linux.OverlayRules;
-using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Policy;
 
-/// <summary>Reports the allow rules of this host's containers and the traffic that they denied.</summary>
-public static class PolicyReport
+/// <summary>Reports the rules of this host's containers, and their recorded connections.</summary>
+internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedConnections history)
 {
-    /// <param name="refusals">Returns the kernel's counters of denied packets for a network.</param>
-    public static IEnumerable<PolicyRow> Of(MeshView view, bool isDryRun, Func<NetworkId, ImmutableArray<Refusal>> refusals)
+    /// <limit of="Management" beyond="the smallest counts are left out">
+    /// Refused egress destinations of a container in <c>policy ls</c> and the metrics
+    /// </limit>
+    public const int RefusalsMax = 50;
+
+    /// <param name="served">The destinations for which this host is an exit host.</param>
+    public PolicyRow[] Rows(EgressList served) => [.. InboundRows(), .. OutboundRows(), .. ExitRows(served)];
+
+    public ContainerAccess[] Containers()
     {
-        foreach (NetworkView network in view.Networks.Values.OrderBy(network => network.Record.Name, StringComparer.Ordinal))
+        ILookup<(string, string), ConnectionRecord> records = history.All
+            .Where(one => one.Direction != ConnectionDirection.Exit)
+            .OrderByDescending(one => one.Last)
+            .ToLookup(one => (one.Owner.Name, one.Owner.Networks));
+        ILookup<string, PolicyRow> policies = Policies().ToLookup(row => row.Container);
+        IEnumerable<ContainerAccess> running =
+            from container in egress.Local.All
+            where container.NeedsRules || policies.Contains(container.Name)
+            let owner = container.AsOwner
+            let access = AccessOf(owner, records[(owner.Name, owner.Networks)])
+            select WithRules(access, container, policies[container.Name].FirstOrDefault());
+        IEnumerable<ContainerAccess> recorded = records.Select(same => AccessOf(same.First().Owner, same));
+        return [.. running.UnionBy(recorded, one => (one.Container, one.Networks))];
+    }
+
+    private static bool IsAllowed(ConnectionRecord record) => record.Outcome == ConnectionOutcome.Allowed;
+
+    private static ImmutableArray<RefusedRow> Outward(IEnumerable<ConnectionRecord> records) =>
+    [
+        .. records.Take(RefusalsMax).Select(one => new RefusedRow(one.Owner.Name, one.What, one.Count)
         {
-            NetworkPolicy policy = new(network);
-            EndpointView[] closed =
-            [
-                .. network.Endpoints.Values.Where(endpoint => endpoint.Owner == view.Self && policy.Of(endpoint) is not null)
-                    .OrderBy(endpoint => endpoint.Name, StringComparer.Ordinal),
-            ];
-            if (closed.Length == 0)
-            {
-                continue;
-            }
+            To = one.Peer,
+            Name = one.Names.IsEmpty ? null : string.Join(" or ", one.Names),
+            Last = one.Last,
+            Dropped = one.Outcome == ConnectionOutcome.Dropped,
+        }),
+    ];
 
-            ILookup<string, Refusal> byPort = refusals(network.Id).ToLookup(refusal => refusal.LinkName);
-            foreach (EndpointView endpoint in closed)
-            {
-                yield return new(
-                    network.Record.Name,
-                    TracePair.NameOf(endpoint),
-                    [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
-                    isDryRun,
-                    [.. byPort[OverlayLinks.NameOf(endpoint.Id)].OrderByDescending(refusal => refusal.Packets).Select(refusal => Row(network, refusal))]);
-            }
-        }
-    }
-
-    private static RefusedRow Row(NetworkView network, Refusal refusal)
+    private ContainerAccess AccessOf(ConnectionOwner owner, IEnumerable<ConnectionRecord> records)
     {
-        EndpointView? sender = network.Endpoints.Values.FirstOrDefault(endpoint => endpoint.Mac == refusal.From);
-        return new(
-            sender is not null ? TracePair.NameOf(sender)
-                : refusal.From == DerivedMac.Of(network.Id, network.Record.Gateway) ? "outside of the network"
-                : refusal.From.ToString(),
-            refusal.Protocol.Length == 0 ? "ping" : string.Create(CultureInfo.InvariantCulture, $"{refusal.Protocol}/{refusal.Port}"),
-            refusal.Packets);
+        ImmutableArray<ConnectionRow> rows =
+        [
+            .. from one in records
+               let isInbound = one.Direction == ConnectionDirection.Inbound
+               select new ConnectionRow(isInbound, one.Peer, one.Names, one.What, IsAllowed(one), one.Count, one.Last),
+        ];
+        int allowed = rows.Count(row => row.Allowed);
+        string host = TracePair.NameOf(view, view.Self);
+        return new(host, owner.Name, owner.Service, owner.Networks, owner.IsWatched || allowed > 0, rows)
+        {
+            DryRun = egress.IsDryRun,
+            Incomplete = allowed >= ConnectionHistory.RecordsPerContainerMax
+                || history.All.Count(IsAllowed) >= ConnectionHistory.RecordsMax,
+        };
     }
+
+    private ContainerAccess WithRules(ContainerAccess access, LocalContainer container, PolicyRow? policy)
+    {
+        EgressContainer? listed = egress.Containers.FirstOrDefault(one => one.Name == container.Name);
+        string[] exits =
+        [
+            .. (listed?.Routes ?? []).DistinctBy(one => one.Rule).Select(one => one.Exit?.Name).OfType<string>(),
+        ];
+        return access with
+        {
+            Allow = policy is null ? null : string.Join(", ", policy.LetsIn),
+            Egress = listed?.List.ToString(),
+            ExitHosts = exits.Length == 0 || listed!.IsBypassed ? null : string.Join(", ", exits.Distinct()),
+            Bypass = container.NeedsRules ? ContainerLists.FindBypass(container) : null,
+        };
+    }
+
+    private PolicyRow Row(string network, string container) => new(network, container, [], egress.IsDryRun, []);
+
+    private IEnumerable<PolicyRow> Policies() =>
+        from network in view.Networks.Values.OrderBy(one => one.Record.Name, StringComparer.Ordinal)
+        let policy = new NetworkPolicy(network)
+        let own = network.Endpoints.Values.Where(one => one.Owner == view.Self && policy.Of(one) is not null)
+        from endpoint in own.OrderBy(one => one.Name, StringComparer.Ordinal)
+        select Row(network.Record.Name, endpoint.Title) with
+        {
+            LetsIn = [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
+        };
+
+    private IEnumerable<PolicyRow> InboundRows()
+    {
+        ILookup<(string Network, string Name), RefusedRow> refused = history.Refusals(ConnectionDirection.Inbound)
+            .ToLookup(
+                one => (one.Network, one.Owner.Name),
+                one => new RefusedRow(one.Peer, one.What, one.Count) { Last = one.Last });
+        IEnumerable<PolicyRow> ended = refused.Select(one => Row(one.Key.Network, one.Key.Name) with { Ended = true });
+        return Policies().UnionBy(ended, row => (row.Network, row.Container))
+            .Select(row => row with { Refused = [.. refused[(row.Network, row.Container)]] });
+    }
+
+    private IEnumerable<PolicyRow> OutboundRows()
+    {
+        ILookup<string, ConnectionRecord> refused =
+            history.Refusals(ConnectionDirection.Outbound).ToLookup(one => one.Owner.Name);
+        IEnumerable<PolicyRow> ended =
+            refused.Select(same => Row(same.First().Owner.Networks, same.Key) with { LetsOut = "", Ended = true });
+        return egress.Containers.OrderBy(one => one.Name, StringComparer.Ordinal)
+            .Select(one => Row(one.Network, one.Name) with { LetsOut = $"{one.List}" })
+            .UnionBy(ended, row => row.Container)
+            .Select(row => row with { Refused = Outward(refused[row.Container]) });
+    }
+
+    private IEnumerable<PolicyRow> ExitRows(EgressList served) =>
+        from record in history.Refusals(ConnectionDirection.Exit)
+        group record by record.Owner.Name into host
+        select new PolicyRow("", host.Key, [], DryRun: false, Outward(host)) { LetsOut = $"{served}", IsExit = true };
 }

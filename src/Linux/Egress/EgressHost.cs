@@ -2,14 +2,16 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Linux.Egress;
 
 /// <summary>Applies an <see cref="EgressPlan"/> to the host's namespace.</summary>
-public sealed class EgressHost(GatewayHost host)
+public sealed class EgressHost(GatewayHost host, TimeProvider clock)
 {
-    private readonly LinkFilters _links = new(host.Netlink);
+    private readonly LinkFilters _links = new(host.Netlink, clock);
+    private readonly WatchTable _watch = new(host.Namespace);
     private readonly NewLinkHold _hold = new(host.Netlink);
     private readonly ForwardRules _forward = new(host, ExitRules.Chain);
 
@@ -20,14 +22,24 @@ public sealed class EgressHost(GatewayHost host)
     public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => (_links.List(), _hold.IsActive());
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links) =>
-        EgressRules.ReadRefusals(host.Namespace, links);
+    public ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched) =>
+    [
+        .. EgressRules.TakeRefusals(host.Namespace, links),
+        .. ExitRules.TakeRefusals(host.Namespace),
+        .. _watch.Take(watched),
+    ];
+
+    /// <inheritdoc cref="LinkFilters.Learn"/>
+    public void Learn(int link, DnsLookup lookup) => _links.Learn(link, lookup);
+
+    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _links.LearnedBy(link);
 
     /// <summary>What comes and goes with containers is no drift, and is not reported as an edit.</summary>
     public KernelResult Ensure(EgressPlan plan)
     {
         KernelResult result = new();
         result.Try(KernelObject.Entry, ExitRules.Table, () => EnsureExits(plan, result));
+        result.TryEdit(KernelObject.Entry, WatchTable.Name, () => _watch.Ensure(plan));
         result.Try(KernelObject.Rules, EgressRules.Table, () =>
         {
             Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
@@ -74,7 +86,7 @@ public sealed class EgressHost(GatewayHost host)
             }
 
             _hold.Remove();
-            Apply(result, (EgressRules.Table, null), (ExitRules.Table, null));
+            Apply(result, (EgressRules.Table, null), (ExitRules.Table, null), (WatchTable.Name, null));
             result.Edited(EnsureChain(isWanted: false));
         });
         return result;

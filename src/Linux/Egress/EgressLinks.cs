@@ -18,6 +18,7 @@ public static class EgressLinks
         int?[] gateways = [.. inside.Routes.List().Where(route => route.IsDefault).Select(route => route.LinkIndex)];
         List<ContainerLink> links = [];
         List<Link> foreign = [];
+        List<int> gatewayEnds = [];
         foreach (Link end in inside.Links.List().Where(link => link.PeerNamespaceId is not null))
         {
             Link? peer = host.FindPeer(end, sandbox);
@@ -26,6 +27,7 @@ public static class EgressLinks
             if (isIngress || bridge is EngineGateway.NetworkName or GatewayLinks.Bridge)
             {
                 links.Add(new(peer!.Index, peer.Name, isIngress));
+                gatewayEnds.AddRange(isIngress ? [] : [end.Index]);
             }
             else if (peer is not null || end.Group != OverlayNames.LinkGroup)
             {
@@ -34,7 +36,13 @@ public static class EgressLinks
         }
 
         bool hasForeignGateway = foreign.Exists(link => gateways.Contains(link.Index));
-        return new([.. links], [.. foreign.Select(link => link.Name)], hasForeignGateway);
+        IEnumerable<IPAddress> addresses = inside.Addresses.List()
+            .Where(own => gatewayEnds.Contains(own.LinkIndex) && !own.Address.IsIPv6LinkLocal)
+            .Select(own => own.Address);
+        return new([.. links], [.. foreign.Select(link => link.Name)], hasForeignGateway)
+        {
+            GatewayAddresses = [.. addresses],
+        };
     }
 
     /// <summary>A public IPv4 subnet is shared with a provider's other customers, but an IPv6 one is a LAN.</summary>

@@ -22,6 +22,7 @@ public static class EgressObjects
         {
             Name = $"{LinkRules.TablePrefix}*",
         },
+        Table(KernelPlace.Host, WatchTable.Name, "watched containers", WatchTable.Body),
         new(KernelPlace.Host, DeclaredKind.Ebpf, Interlock.Name, "egress lists after a flush of nftables"),
         Table(
             KernelPlace.Host,

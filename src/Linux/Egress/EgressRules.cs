@@ -1,7 +1,7 @@
-using System.Buffers.Binary;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Linux.Egress;
 
@@ -19,11 +19,6 @@ internal static class EgressRules
         meta l4proto tcp reject with tcp reset
         reject
         """;
-
-    /// <limit of="Hosts" beyond="further ones are refused without being listed">
-    /// Refused egress destinations and ports within an hour, for each address family
-    /// </limit>
-    private const int RefusalsMax = 8192;
 
     public static string Body(bool isDryRun) => $$"""
         {{Refusals("ip", "ipv4_addr")}}
@@ -70,51 +65,19 @@ internal static class EgressRules
         """;
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public static ImmutableArray<EgressRefusal> ReadRefusals(NetworkNamespace host, IEnumerable<ContainerLink> links)
+    public static ImmutableArray<EgressCount> TakeRefusals(NetworkNamespace host, ImmutableArray<int> links) =>
+        CounterSets.Take(host, Table, one => one.Key.Length is 16 or 28 ? Decode(one, links) : null);
+
+    private static EgressCount? Decode(CountedElement one, ImmutableArray<int> links)
     {
-        using NftablesSocket socket = new(host);
-        TableListing? listing = TableListing.Read(socket, TableName.Parse(Table), (_, layout) => layout.IsDynamic);
-        return
-        [
-            .. from set in listing?.Sets ?? []
-               from element in set.Elements
-               where element is { Packets: not null, Key.Length: 16 or 28 }
-               join link in links on BitConverter.ToInt32(element.Key) equals link.Index & EgressTag.NumberMask
-               select Decode(link, element),
-        ];
+        int link = links.FirstOrDefault(index => (index & EgressTag.NumberMask) == BitConverter.ToInt32(one.Key));
+        EgressCount count = new(ConnectionOutcome.Refused, new(one.Key.AsSpan(4..^8)), one.What, one.Packets, one.Age);
+        return link == 0 ? null : count with { LinkIndex = link };
     }
 
-    /// <summary>The tag, the protocol and the port each fill four bytes of the key.</summary>
-    private static EgressRefusal Decode(ContainerLink link, SetElement element)
-    {
-        ReadOnlySpan<byte> key = element.Key;
-        ushort port = BinaryPrimitives.ReadUInt16BigEndian(key[^4..]);
-        string what = key[^8] switch
-        {
-            1 or 58 => "ping",
-            6 => $"tcp/{port}",
-            17 => $"udp/{port}",
-            132 => $"sctp/{port}",
-            byte other => $"protocol {other}",
-        };
-        return new(link.Index, new(key[4..^8]), what, element.Packets!.Value);
-    }
+    private static string Refusals(string ip, string type) =>
+        CounterSets.Declare($"{ip}_{CounterSets.Refused}", $"classid . {type}");
 
-    private static string Refusals(string ip, string type) => $$"""
-        set {{ip}}_refused {
-            type classid . {{type}} . inet_proto . inet_service
-            size {{RefusalsMax}}
-            flags dynamic,timeout
-            timeout 1h
-        }
-        """;
-
-    private static string Count(string ip)
-    {
-        string update = $"update @{ip}_refused {{ {EgressTag.Number} . {ip} daddr . meta l4proto . th dport";
-        return $$"""
-            meta l4proto { tcp, udp, sctp } {{update}} counter }
-            meta l4proto != { tcp, udp, sctp } {{update}} & 0 counter }
-            """;
-    }
+    private static string Count(string ip) =>
+        CounterSets.Rules("update", $"{ip}_{CounterSets.Refused}", $"{EgressTag.Number} . {ip} daddr");
 }

@@ -1,5 +1,8 @@
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Linux.Egress;
 
@@ -18,6 +21,12 @@ internal static class ExitRules
 
     private const string IsServed = $"ct mark {FirewallMark.ServedByExit}";
 
+    private const string Ends = "ip saddr . ip daddr";
+    private const string IsFirstPacket = "ct status & confirmed == 0";
+
+    /// <summary>A packet that was counted more recently may still be on its way through this host.</summary>
+    private static readonly TimeSpan s_forwardingTime = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The table's rules once the mesh has no exit host any more.</summary>
     public static string ClosedBody => $$"""
         chain prerouting {
@@ -29,6 +38,19 @@ internal static class ExitRules
 
     public static string Body(TransitPlan transit, EgressList offer, EgressSite site) =>
         Sending(transit) + (offer.Rules.IsEmpty ? "" : Serving(transit, offer, site));
+
+    /// <summary>Takes what this exit host has refused, and what it accepted but did not send on.</summary>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public static ImmutableArray<EgressCount> TakeRefusals(NetworkNamespace host) =>
+        CounterSets.Take(host, Table, one => one switch
+        {
+            { Key.Length: not 16 } => null,
+            { Set: CounterSets.Refused } => Decode(one, ConnectionOutcome.Refused),
+            _ => one.Age > s_forwardingTime ? Decode(one, ConnectionOutcome.Dropped) : null,
+        });
+
+    private static EgressCount Decode(CountedElement one, ConnectionOutcome outcome) =>
+        new(outcome, new(one.Key.AsSpan(4..8)), one.What, one.Packets, one.Age) { Source = new(one.Key.AsSpan(..4)) };
 
     /// <summary>
     /// A TCP connection stays with its exit host, since another would only reset it. Other flows follow the list.
@@ -90,10 +112,25 @@ internal static class ExitRules
         string lookup = destinations.Lookup(TransitAddresses.V4);
         IPNetwork hosts = TransitAddresses.V4.Hosts;
         return $$"""
+            {{CounterSets.Declare(CounterSets.Refused, "ipv4_addr . ipv4_addr")}}
+            {{CounterSets.Declare(CounterSets.Dropped, "ipv4_addr . ipv4_addr")}}
             chain refuse {
+                {{CounterSets.Rules("update", CounterSets.Refused, Ends)}}
                 {{EgressRules.Reject}}
             }
+            # A first packet counts as dropped until it has passed this host's routes and firewall.
+            chain entering {
+                {{CounterSets.Rules("add", CounterSets.Dropped, Ends)}}
+            }
+            chain passed {
+                {{CounterSets.Rules("delete", CounterSets.Dropped, Ends)}}
+            }
+            chain leaving {
+                type filter hook postrouting priority filter; policy accept;
+                {{IsFirstPacket}} {{IsServed}} goto passed
+            }
             chain serve {
+                {{IsFirstPacket}} fib daddr type != local jump entering
                 ct mark set {{FirewallMark.ServedByExit}} accept
             }
             chain internet {

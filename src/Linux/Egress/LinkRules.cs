@@ -16,21 +16,23 @@ internal static class LinkRules
     private const string Ttl = "@nh,64,8";
 
     /// <param name="sources">The subnets of the link's bridge.</param>
-    public static string Body(FilteredLink filtered, EgressPlan plan, IEnumerable<IPNetwork> sources)
-    {
-        ContainerLink link = filtered.Link;
-        string hook = $"type filter hook ingress device \"{link.Name}\" priority filter; policy accept;";
-        if (link.IsIngress)
-        {
-            return $$"""
-                chain link {
-                    {{hook}}
-                    meta pkttype set broadcast {{EgressTag.Set(EgressVerdict.RepliesOnly, link.Index)}}
-                }
+    public static string Body(FilteredLink filtered, EgressPlan plan, IEnumerable<IPNetwork> sources) =>
+        filtered.Link.IsIngress ? IngressBody(filtered.Link) : GatewayBody(filtered, plan, sources);
 
-                """;
+    private static string Hook(ContainerLink link) =>
+        $"type filter hook ingress device \"{link.Name}\" priority filter; policy accept;";
+
+    private static string IngressBody(ContainerLink link) => $$"""
+        chain link {
+            {{Hook(link)}}
+            meta pkttype set broadcast {{EgressTag.Set(EgressVerdict.RepliesOnly, link.Index)}}
         }
 
+        """;
+
+    private static string GatewayBody(FilteredLink filtered, EgressPlan plan, IEnumerable<IPNetwork> sources)
+    {
+        ContainerLink link = filtered.Link;
         ImmutableArray<EgressRoute> routes = filtered.Routes ?? [];
         DestinationRules destinations = new(routes, plan.Site, VerdictOf);
         IPNetwork[] own = [.. sources];
@@ -47,7 +49,12 @@ internal static class LinkRules
             }
             {{string.Concat(exits.DistinctBy(peer => peer.Zone).Select(ToExit))}}
             {{Tagging("unserved", EgressVerdict.Unserved, link.Index)}}
-            {{Tagging("unlisted", isUnknown ? EgressVerdict.RepliesOnly : EgressVerdict.Unlisted, link.Index)}}
+            {{NameSets.Declarations(filtered)}}
+            # Names come after all addresses, so that no lookup takes traffic away from an exit host.
+            chain unlisted {
+                {{NameSets.Lookups(filtered, "goto internet")}}
+                {{EgressTag.SetExpiring(isUnknown ? EgressVerdict.RepliesOnly : EgressVerdict.Unlisted, link.Index)}}
+            }
             {{destinations.Chains}}
             # The firewall check would blame the host's firewall for a refusal. It skips a silent container.
             chain probes {
@@ -66,7 +73,7 @@ internal static class LinkRules
             }
             # With a forged source, a container could open a connection from a refused address, and then reply to it.
             chain link {
-                {{hook}}
+                {{Hook(link)}}
                 {{(plan.Settings.IsDryRun ? "" : Interlock.Release)}} {{Ttl}} {{EgressProbe.TimeToLive}} jump probes
                 {{(ipv4.Length > 0 ? string.Concat(fromOwn.Select(source => $"{source} {ipv4}\n")) : "")}}
                 meta protocol != ip goto other

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
 using static MeshNet.Linux.Interop.NetlinkConstants;
 using static MeshNet.Linux.Interop.NftablesConstants;
 using static Tmds.Linux.LibC;
@@ -85,7 +86,7 @@ public sealed class NftablesMonitor : IDisposable
         NetlinkReader reader = new(datagram);
         while (reader.TryRead(out NetlinkMessage message))
         {
-            if (message.Type is NFT_DELTABLE or NFT_DELCHAIN or NFT_DELRULE or NFT_DELSET || (message.Type == NFT_DELSETELEM && !IsOfRemovedLink(message)))
+            if (message.Type is NFT_DELTABLE or NFT_DELCHAIN or NFT_DELRULE or NFT_DELSET || (message.Type == NFT_DELSETELEM && !IsExpected(message)))
             {
                 foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
                 {
@@ -99,6 +100,10 @@ public sealed class NftablesMonitor : IDisposable
 
         return false;
     }
+
+    private bool IsExpected(NetlinkMessage message) =>
+        CounterSets.IsOne(FindText(message.AttributesAfter<NetfilterHeader>(), [NFTA_SET_ELEM_LIST_SET]) ?? "")
+        || IsOfRemovedLink(message);
 
     /// <summary>The kernel sends one message for each element.</summary>
     private bool IsOfRemovedLink(NetlinkMessage message) =>

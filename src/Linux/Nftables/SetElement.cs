@@ -14,6 +14,9 @@ internal sealed record SetElement(byte[] Key, byte[] Value, bool EndsInterval = 
     /// <summary>Null if the element has no counter.</summary>
     public long? Packets { get; private init; }
 
+    /// <summary>The milliseconds until the element expires.</summary>
+    public long Expiration { get; private init; }
+
     public static IEnumerable<SetElement> ReadAll(AttributeTree message) =>
         message[NFTA_SET_ELEM_LIST_ELEMENTS].Items().Select(Read);
 
@@ -44,6 +47,7 @@ internal sealed record SetElement(byte[] Key, byte[] Value, bool EndsInterval = 
         {
             EndsInterval = (element[NFTA_SET_ELEM_FLAGS].Number & NFT_SET_ELEM_INTERVAL_END) != 0,
             Extra = [.. data[NFTA_DATA_VERDICT].Bytes, .. element[NFTA_SET_ELEM_KEY_END].Bytes],
+            Expiration = element[NFTA_SET_ELEM_EXPIRATION].LongNumber,
             Packets = hasCounter ? expression[NFTA_EXPR_DATA][NFTA_COUNTER_PACKETS].LongNumber : null,
         };
     }

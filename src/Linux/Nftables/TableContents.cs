@@ -8,7 +8,6 @@ public sealed class TableContents
 {
     private readonly Dictionary<string, ImmutableSortedSet<string>> _sets = [];
     private readonly Dictionary<string, (long Packets, long Bytes)> _counters = [];
-    private readonly List<(string Set, string Element, long Packets)> _counted = [];
 
     internal TableContents(TableListing listing)
     {
@@ -41,9 +40,6 @@ public sealed class TableContents
 
     /// <summary>Packets and bytes of each named counter.</summary>
     public IReadOnlyDictionary<string, (long Packets, long Bytes)> Counters => _counters;
-
-    /// <summary>The elements that have their own counters, with their packet counts.</summary>
-    public IReadOnlyList<(string Set, string Element, long Packets)> Counted => _counted;
 
     /// <summary>A digest of everything but <see cref="Sets"/> and counts: equal for equivalent tables.</summary>
     internal string Structure { get; }
@@ -84,10 +80,6 @@ public sealed class TableContents
             }
 
             texts.Add(text);
-            if (element.Packets is { } packets)
-            {
-                _counted.Add((name, text, packets));
-            }
         }
 
         Layouts[name] = layout;

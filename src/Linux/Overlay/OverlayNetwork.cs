@@ -6,6 +6,7 @@ using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Neighbours;
 using MeshNet.Linux.OverlayRules;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Linux.Overlay;
 
@@ -146,9 +147,9 @@ public sealed class OverlayNetwork : IDisposable
         ];
     });
 
-    /// <summary>The packets that local containers' policies denied within the last hour.</summary>
+    /// <summary>Reads and resets the counters of denied packets and of watched containers' connections.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public ImmutableArray<Refusal> Refusals() => Read(hidden => hidden.Policy.Refusals(), absent: []);
+    public ImmutableArray<InboundCount> TakeCounts() => Read(hidden => hidden.Policy.TakeCounts(), absent: []);
 
     /// <summary>The ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>

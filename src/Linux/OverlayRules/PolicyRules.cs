@@ -20,6 +20,8 @@ internal static class PolicyRules
     /// <summary>The dynamic set of outgoing flows.</summary>
     public const string Asked = "asked";
 
+    private const string Watched = "watched";
+    private const string Unrestricted = "unrestricted";
     private const string Peers = "peers";
     private const string Callers = "callers";
     private const string Listeners = "doors";
@@ -27,6 +29,12 @@ internal static class PolicyRules
     /// <param name="verdict">The verdict for a packet that is not allowed: "drop", or "accept" in a dry run.</param>
     public static string Body(string verdict) => $$"""
         set {{Closed}} {
+            type ifname
+        }
+        set {{Watched}} {
+            type ifname
+        }
+        set {{Unrestricted}} {
             type ifname
         }
         set {{Peers}} {
@@ -40,27 +48,11 @@ internal static class PolicyRules
             flags dynamic,timeout
             timeout 3m
         }
-        set refused {
-            typeof oifname . ether saddr . meta l4proto . th dport
-            size 1024
-            flags dynamic,timeout
-            counter
-            timeout 1h
-        }
-        set pinged {
-            typeof oifname . ether saddr
-            size 1024
-            flags dynamic,timeout
-            counter
-            timeout 1h
-        }
-        chain refuse {
-            meta l4proto tcp update @refused { oifname . ether saddr . meta l4proto . th dport }
-            meta l4proto udp update @refused { oifname . ether saddr . meta l4proto . th dport }
-            meta l4proto sctp update @refused { oifname . ether saddr . meta l4proto . th dport }
-            icmp type echo-request update @pinged { oifname . ether saddr }
-            icmpv6 type echo-request update @pinged { oifname . ether saddr }
-            {{verdict}}
+        {{Counting("refuse", CounterSets.Refused, CounterSets.Pinged, verdict)}}
+        {{Counting("watch", CounterSets.Seen, $"pings_{CounterSets.Seen}", "accept")}}
+        chain admit {
+            oifname @{{Watched}} goto watch
+            accept
         }
         chain door {
             ether type arp accept
@@ -70,9 +62,10 @@ internal static class PolicyRules
             # Later fragments have no ports, and are useless without the first, which is checked.
             ip frag-off & 0x1fff != 0 accept
             frag frag-off != 0 accept
-            oifname . ether saddr @{{Peers}} accept
             oifname . ether saddr . meta l4proto . th sport . th dport @{{Asked}} accept
+            oifname . ether saddr @{{Peers}} goto admit
             {{string.Concat(PortBlocks.Sizes.Select(PortLookups))}}
+            oifname @{{Unrestricted}} goto admit
             goto refuse
         }
         chain forward {
@@ -91,18 +84,25 @@ internal static class PolicyRules
             .SelectMany(ElementsOf)
             .ToLookup(one => one.Set, one => one.Element);
         return PortBlocks.Sizes.SelectMany(size => new[] { SetOf(Callers, size), SetOf(Listeners, size) })
-            .Concat([Closed, Peers])
+            .Concat([Closed, Peers, Watched, Unrestricted])
             .ToDictionary(set => set, set => NftablesTable.Elements(elements[set]));
     }
 
     private static IEnumerable<(string Set, string Element)> ElementsOf(OverlayLink endpoint)
     {
         yield return (Closed, endpoint.Name);
+        if (endpoint.IsWatched)
+        {
+            yield return (Watched, endpoint.Name);
+        }
+
         foreach (AllowEntry entry in endpoint.AllowEntries ?? [])
         {
             if (entry.Protocol.Length == 0)
             {
-                yield return (Peers, $"{endpoint.Name} . {entry.From}");
+                yield return entry.From == MacAddress.Zero
+                    ? (Unrestricted, endpoint.Name)
+                    : (Peers, $"{endpoint.Name} . {entry.From}");
                 continue;
             }
 
@@ -114,6 +114,29 @@ internal static class PolicyRules
             }
         }
     }
+
+    private static string Counting(string chain, string ports, string pings, string verdict) => $$"""
+        {{CounterSet(ports, "oifname . ether saddr . meta l4proto . th dport")}}
+        {{CounterSet(pings, "oifname . ether saddr")}}
+        chain {{chain}} {
+            meta l4proto tcp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto udp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }
+            meta l4proto sctp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }
+            icmp type echo-request update @{{pings}} { oifname . ether saddr }
+            icmpv6 type echo-request update @{{pings}} { oifname . ether saddr }
+            {{verdict}}
+        }
+        """;
+
+    private static string CounterSet(string name, string key) => $$"""
+        set {{name}} {
+            typeof {{key}}
+            size {{CounterSets.ElementsMax}}
+            flags dynamic,timeout
+            counter
+            timeout 1d
+        }
+        """;
 
     private static string SetOf(string kind, int blockSize) => blockSize == 1 ? kind : $"{kind}_{blockSize}";
 
@@ -128,8 +151,8 @@ internal static class PolicyRules
         """;
 
     private static string PortLookups(int size) => $"""
-        oifname . ether saddr . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Callers, size)} accept
-        oifname . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Listeners, size)} accept
+        oifname . ether saddr . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Callers, size)} goto admit
+        oifname . meta l4proto . {PortBlocks.Key(size)} @{SetOf(Listeners, size)} goto admit
 
         """;
 }

@@ -1,6 +1,8 @@
+using System.Text;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Linux.OverlayRules;
 
@@ -63,27 +65,31 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     {
         if (!_isAbsent)
         {
-            _enforcing.RemoveWhere((_, element) => UnplannedPorts.PortOf(element) == linkName);
+            _enforcing.RemoveWhere(
+                (set, element) => !CounterSets.IsOne(set) && UnplannedPorts.PortOf(element) == linkName);
         }
     }
 
-    /// <summary>The packets denied within the last hour, or that would have been in a dry run.</summary>
-    public ImmutableArray<Refusal> Refusals() => _enforcing.Read() is { } rules ? [.. rules.Counted.Select(Refusal.Read)] : [];
+    /// <summary>Takes what was denied, or would have been in a dry run, and what watched containers admitted.</summary>
+    public ImmutableArray<InboundCount> TakeCounts() => CounterSets.Take(hidden, PolicyRules.Table, Decode);
+
+    /// <summary>A key has 16 bytes for the link's name, 8 for the MAC, and 8 more unless it counts pings.</summary>
+    private static InboundCount? Decode(CountedElement one)
+    {
+        if (one.Key.Length is not (24 or 32))
+        {
+            return null;
+        }
+
+        bool isRefused = one.Set is CounterSets.Refused or CounterSets.Pinged;
+        return new(
+            isRefused ? ConnectionOutcome.Refused : ConnectionOutcome.Allowed,
+            Encoding.ASCII.GetString(one.Key, 0, 16).Split('\0')[0],
+            new(one.Key.AsSpan(16, MacAddress.Length)),
+            one.Key.Length == 24 ? "ping" : one.What,
+            one.Packets,
+            one.Age);
+    }
 
     private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;
-}
-
-/// <summary>Packets that a container's network policy denied.</summary>
-/// <param name="LinkName">The container's port.</param>
-/// <param name="From">The MAC of the sending container.</param>
-/// <param name="Protocol">Empty for pings.</param>
-public sealed record Refusal(string LinkName, MacAddress From, string Protocol, ushort Port, long Packets)
-{
-    internal static Refusal Read((string Set, string Element, long Packets) counted) => counted.Element.Split(" . ") switch
-    {
-        [var port, var from, var protocol, var number] =>
-            new(port, MacAddress.Parse(from), protocol, ushort.Parse(number, CultureInfo.InvariantCulture), counted.Packets),
-        [var port, var from] => new(port, MacAddress.Parse(from), "", 0, counted.Packets),
-        _ => throw new FormatException($"'{counted.Element}' is not an element of {counted.Set}"),
-    };
 }

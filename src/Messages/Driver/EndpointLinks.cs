@@ -10,6 +10,9 @@ public sealed record OverlayLink(EndpointId Endpoint, uint Address, MacAddress M
 
     /// <summary>The traffic that the container's policy allows besides replies; null: everything.</summary>
     public ValueArray<AllowEntry>? AllowEntries { get; init; }
+
+    /// <summary>The connections that <see cref="AllowEntries"/> admit are counted.</summary>
+    public bool IsWatched { get; init; }
 }
 
 /// <summary>A veth of ours whose one end is a port of an overlay's bridge, as the kernel has it.</summary>

@@ -31,6 +31,9 @@ public static class HookPriority
     /// <summary>An egress list is applied once conntrack knows the direction, and before any DNAT.</summary>
     public const string EgressList = "-198";
 
+    /// <summary>A watched container's connection is counted once its egress list has allowed it.</summary>
+    public const string EgressWatch = "-197";
+
     /// <summary>A DNAT to the packet's own destination keeps local ports from taking an exit host's traffic.</summary>
     public const string KeepDestination = "-190";
 

@@ -17,8 +17,8 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
     public static readonly EgressList None = new([]);
 
     public static readonly string Expected = $"none, or up to {RulesMax} destinations like "
-        + "'internet tcp/80 tcp/443, 192.168.1.20, 10.0.0.0/24@HOST'. "
-        + "Domain names, and IPv6 with @, are not possible";
+        + "'internet tcp/80,443, api.example.com, 192.168.1.20:445, 10.0.0.0/24@HOST'. "
+        + "Domain names and IPv6 are not possible with @";
 
     /// <summary>Why the text is invalid. The list then allows nothing: the bad entry may name an exit host.</summary>
     public string? Error { get; private init; }
@@ -28,7 +28,7 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
         string[] entries = text.Trim().Trim('"', '\'').ToLowerInvariant()
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         List<EgressRule> rules = [];
-        foreach (string entry in entries is ["none"] ? [] : entries)
+        foreach (string entry in entries is ["none"] ? [] : JoinPorts(entries))
         {
             if (ParseEntry(entry) is not { } some)
             {
@@ -48,8 +48,10 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
     public static EgressList ParseOffer(string text)
     {
         EgressList list = Parse(text);
-        return list.Rules.FirstOrDefault(rule => rule.Exits.Length > 0 || IsIpv6(rule.Subnet)) is { } wrong
-            ? None with { Error = $"'{wrong}' is not possible: an exit host serves only IPv4, and names no other" }
+        EgressRule? wrong = list.Rules.FirstOrDefault(
+            rule => rule.Exits.Length > 0 || rule.Name is not null || IsIpv6(rule.Subnet));
+        return wrong is not null
+            ? None with { Error = $"'{wrong}' is not possible: an exit host serves only IPv4 addresses, and has no @" }
             : list;
     }
 
@@ -68,26 +70,63 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
 
     private static bool IsIpv6(IPNetwork? subnet) => subnet?.BaseAddress.GetAddressBytes().Length > sizeof(uint);
 
+    /// <summary>In "internet udp/53,123", a comma goes on with the entry's ports and their protocol.</summary>
+    private static List<string> JoinPorts(string[] entries)
+    {
+        List<List<string>> joined = [];
+        PortRange? last = null;
+        foreach (string entry in entries)
+        {
+            string first = Words(entry)[0].Split('@')[0];
+            if (last is { } before && PortRange.ParseLabel(first) is not null)
+            {
+                joined[^1].Add(first.Contains('/') ? entry : $"{before.Protocol}/{entry}");
+            }
+            else
+            {
+                joined.Add([entry]);
+            }
+
+            string[] words = Words(joined[^1][^1]);
+            last = PortRange.ParseLabel(SplitPort(words[^1])[^1]);
+        }
+
+        return joined.ConvertAll(parts => string.Join(' ', parts));
+    }
+
+    /// <summary>Splits "192.168.1.1:80" and "[fd00::1]:80".</summary>
+    private static string[] SplitPort(string word) => word switch
+    {
+        ['[', .. string address, ']'] => [address],
+        ['[', .. string rest] when rest.Split("]:") is [_, _] parts => parts,
+        _ when word.Split(':') is [_, _] parts => parts,
+        _ => [word],
+    };
+
     /// <summary>The exit hosts may follow the destination, or the ports as in <c>meshnet.ingress</c>.</summary>
     private static EgressRule[]? ParseEntry(string entry)
     {
         string[] halves = string.Join('+', entry.Split('+', StringSplitOptions.TrimEntries)).Split('@', 2);
         string[] after = halves.Length == 2 ? Words(halves[1]) : [""];
-        if (Words(halves[0]) is not [string destination, .. string[] before] || after is not [string exits, ..])
+        if (Words(halves[0]) is not [string first, .. string[] before] || after is not [string exits, ..])
         {
             return null;
         }
 
-        bool isInternet = destination == EgressRule.Internet;
+        string[] parts = SplitPort(first);
+        string destination = parts[0];
+        string? name = DomainPattern.IsValid(destination.TrimEnd('.')) ? destination.TrimEnd('.') : null;
+        bool isInternet = destination == EgressRule.Internet || name is not null;
         IPNetwork? subnet = ParseSubnet(destination);
-        PortRange?[] ports = [.. before.Concat(after.Skip(1)).Select(PortRange.ParseLabel)];
-        bool areExitsValid = exits == "" || (AreHostNames(exits) && !IsIpv6(subnet));
+        PortRange?[] ports = [.. parts.Skip(1).Concat(before).Concat(after.Skip(1)).Select(PortRange.ParseLabel)];
+        bool areExitsValid = exits == "" || (AreHostNames(exits) && !IsIpv6(subnet) && name is null);
         if (!areExitsValid || (subnet is null && !isInternet) || ports.Any(range => range is null))
         {
             return null;
         }
 
-        return [.. ports.DefaultIfEmpty().Select(range => new EgressRule(subnet, isInternet, range, exits))];
+        EgressRule rule = new(subnet, isInternet, Ports: null, exits) { Name = name };
+        return [.. ports.DefaultIfEmpty().Select(range => rule with { Ports = range })];
     }
 
     private static string[] Words(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);

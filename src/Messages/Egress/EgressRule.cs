@@ -20,12 +20,21 @@ public sealed record EgressRule(IPNetwork? Subnet, bool IsInternet, PortRange? P
             .Split(' ').Select(IPNetwork.Parse),
     ];
 
+    /// <summary>A <see cref="DomainPattern"/>. The rule then matches only addresses that lookups gave.</summary>
+    public string? Name { get; init; }
+
+    /// <param name="local">The public addresses that are not the internet for this host.</param>
+    public static bool IsPublic(IPAddress address, IEnumerable<IPNetwork> local) =>
+        !address.IsIPv4MappedToIPv6 && !NotPublic.Concat(local).Any(range => Holds(range, address));
+
     public static IPNetwork Only(IPAddress address) => new(address, address.GetAddressBytes().Length * 8);
 
     /// <param name="local">The public addresses that are not the internet for this host.</param>
     public bool Covers(IPAddress address, IEnumerable<IPNetwork> local) =>
-        (Subnet is not { } subnet || Holds(subnet, address))
-        && !(IsInternet && NotPublic.Concat(local).Any(range => Holds(range, address)));
+        Name is null && (Subnet is not { } subnet || Holds(subnet, address))
+        && (!IsInternet || IsPublic(address, local));
+
+    public bool CoversName(string name) => Name is not null && DomainPattern.Matches(Name, name);
 
     /// <returns>A rule for the traffic that both match; null if there is none.</returns>
     public EgressRule? Intersect(EgressRule other)
@@ -52,6 +61,12 @@ public sealed record EgressRule(IPNetwork? Subnet, bool IsInternet, PortRange? P
             ports = new(these.Protocol, Math.Max(these.First, those.First), Math.Min(these.Last, those.Last));
         }
 
+        if ((Name ?? other.Name) is not null)
+        {
+            string? name = NameWithin(other) ?? other.NameWithin(this);
+            return name is null ? null : new(Subnet: null, IsInternet: true, ports) { Name = name };
+        }
+
         bool isInternet = IsInternet || other.IsInternet;
         bool isPrivate = subnet is { } common
             && NotPublic.Any(range => range.PrefixLength <= common.PrefixLength && Holds(range, common.BaseAddress));
@@ -63,13 +78,17 @@ public sealed record EgressRule(IPNetwork? Subnet, bool IsInternet, PortRange? P
     {
         string destination = Subnet switch
         {
-            null => Internet,
+            null => Name ?? Internet,
             { } single when single == Only(single.BaseAddress) => $"{single.BaseAddress}",
             { } subnet => $"{subnet}",
         };
         string exits = Exits.Length > 0 ? $"@{Exits}" : "";
         return Ports is { } ports ? $"{destination}{exits} {ports.Protocol}/{ports.Numbers}" : destination + exits;
     }
+
+    /// <returns>This rule's name if the other rule allows all of its addresses from this host; else null.</returns>
+    private string? NameWithin(EgressRule other) =>
+        Name is not null && (other.CoversName(Name) || other is { Name: null, Subnet: null, Exits: "" }) ? Name : null;
 
     private static bool Holds(IPNetwork subnet, IPAddress address) =>
         subnet.BaseAddress.AddressFamily == address.AddressFamily && subnet.Contains(address);

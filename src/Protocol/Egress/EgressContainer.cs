@@ -15,6 +15,11 @@ public sealed record EgressContainer(
     /// <summary>How the container can bypass its list; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
+    /// <summary>Its default route is on another driver's network, so the list sees none of its connections.</summary>
+    public bool IsBypassed { get; init; }
+
+    public ImmutableArray<LearnedAddress> Learned { get; init; } = [];
+
     /// <returns>Null if the network has no list. One that this version cannot parse allows nothing.</returns>
     public static EgressList? ListOf(NetworkRecord network)
     {
@@ -26,11 +31,19 @@ public sealed record EgressContainer(
 
     /// <returns>Null if the destination is not on the list.</returns>
     public EgressRoute? FindRoute(IPAddress address, PortRange port, EgressSite site) =>
-        site.RoutesTo(address, Routes ?? []).FirstOrDefault(route => route.Rule.Ports?.Contains(port) != false);
+        site.RoutesTo(address, Routes ?? [])
+            .Concat((Routes ?? []).Where(route => route.Rule.Name is { } name && Learned.Contains(new(name, address))))
+            .FirstOrDefault(route => route.Rule.Ports?.Contains(port) != false);
 
     /// <summary>Says what the kernel's rules do with a new connection, and why.</summary>
-    public (bool IsAllowed, string Reason) Explain(IPAddress address, PortRange port, EgressSite site)
+    /// <param name="name">The domain name that resolved to the address, if any.</param>
+    public (bool IsAllowed, string Reason) Explain(IPAddress address, PortRange port, EgressSite site, string? name)
     {
+        if (IsBypassed)
+        {
+            return (true, $"the connection bypasses its egress list and any exit host, because {Bypass}");
+        }
+
         if (Routes is null)
         {
             return (false, "Docker has not told its labels yet");
@@ -39,9 +52,12 @@ public sealed record EgressContainer(
         EgressRoute? route = FindRoute(address, port, site);
         EgressRule? rule = List.Rules.FirstOrDefault(one => one.Covers(address, site.Local) && HasPort(one));
         string entry = $"{Source} has '{rule}'";
+        bool isPublic = EgressRule.IsPublic(address, site.Local);
         return route switch
         {
             null when List.Error is { } error => (false, $"{Source} allows nothing, because {error}"),
+            null when name is not null && !isPublic && List.Rules.Any(one => one.CoversName(name)) =>
+                (false, $"a name opens only public addresses, so add {address} to {Source}"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
                 + $"--label '{EgressList.Label}={new EgressList([.. List.Rules, Missing()])}'"),
             { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>
@@ -51,12 +67,15 @@ public sealed record EgressContainer(
             { IsRefused: true } => (false, $"{entry}, but none of those hosts is an exit host for this destination"),
             { Exit: { IsDead: true } exit } => (true, $"{entry}, but its exit host {exit.Name} is unreachable"),
             { Exit: { } exit } => (true, $"{entry}, and the connection leaves from {exit.Name}"),
+            { Rule.Name: not null } => (true, $"{Source} has '{route.Rule}', and a lookup gave it {address}"),
             _ when rule is null => (true, "its host's DNS servers are always allowed"),
             _ => (true, entry),
         };
 
         bool HasPort(EgressRule one) => one.Ports?.Contains(port) != false;
 
-        EgressRule Missing() => new(EgressRule.Only(address), IsInternet: false, port);
+        EgressRule Missing() => name is not null && isPublic
+            ? new(Subnet: null, IsInternet: true, port) { Name = name }
+            : new(EgressRule.Only(address), IsInternet: false, port);
     }
 }

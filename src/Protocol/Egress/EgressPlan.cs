@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Policy;
+
 namespace MeshNet.Protocol.Egress;
 
 /// <summary>The desired kernel state of this host's egress lists, and of its work as an exit host.</summary>
@@ -14,6 +16,12 @@ public sealed record EgressPlan(
 {
     /// <summary>Changes with each start of a container with a list, which may have created a bridge to hold.</summary>
     public long Starts { get; init; }
+
+    /// <summary>The gateway addresses of the containers whose outbound connections are recorded.</summary>
+    public ValueArray<IPAddress> Watched { get; init; }
+
+    /// <summary>A watched container's address is not known yet, and may be among a previous daemon's.</summary>
+    public bool KeepsWatched { get; init; }
 }
 
 /// <param name="ExitFor">The destinations that this host serves as an exit host.</param>
@@ -24,7 +32,11 @@ public sealed record ContainerLink(int Index, string Name, bool IsIngress);
 
 /// <param name="Routes">Null while the list is unknown: the link keeps its rules, or else carries only replies.</param>
 /// <param name="IsRouted">The container is on a routed network, and replies from its address there.</param>
-public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes, bool IsRouted);
+public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes, bool IsRouted)
+{
+    /// <summary>The rules that have a domain name.</summary>
+    public IEnumerable<EgressRule> Named => (Routes ?? []).Select(one => one.Rule).Where(rule => rule.Name is not null);
+}
 
 /// <summary>What happens to the traffic that a rule matches.</summary>
 /// <param name="Exit">Null if the traffic leaves from this host, or is refused.</param>
@@ -62,12 +74,24 @@ public sealed record EgressSite(ValueArray<IPNetwork> Local, ValueArray<IPAddres
 /// <summary>A container's ways out, as the kernel shows them.</summary>
 /// <param name="Foreign">The container's interfaces on other drivers' networks.</param>
 /// <param name="HasForeignGateway">One of those has the default route, so Docker adds no gateway bridge.</param>
-public sealed record SandboxLinks(
-    ImmutableArray<ContainerLink> Links, ImmutableArray<string> Foreign, bool HasForeignGateway)
+public sealed record SandboxLinks(ValueArray<ContainerLink> Links, ValueArray<string> Foreign, bool HasForeignGateway)
 {
-    public bool HasGateway => HasForeignGateway || Links.Any(link => !link.IsIngress);
+    /// <summary>The container's addresses on the gateway bridge.</summary>
+    public ValueArray<IPAddress> GatewayAddresses { get; init; }
+
+    public ContainerLink? GatewayLink => Links.FirstOrDefault(link => !link.IsIngress);
+
+    public bool HasGateway => HasForeignGateway || GatewayLink is not null;
 }
 
-/// <summary>The packets from one link that its list refused within the last hour.</summary>
+/// <summary>The traffic to one outside address and port that the kernel has counted since it was last asked.</summary>
 /// <param name="What">"tcp/443", "ping" or "protocol 47".</param>
-public sealed record EgressRefusal(int LinkIndex, IPAddress To, string What, long Packets);
+/// <param name="Age">The time since the last packet.</param>
+public sealed record EgressCount(ConnectionOutcome Outcome, IPAddress To, string What, long Packets, TimeSpan Age)
+{
+    /// <summary>The link whose list refused the packets; 0 for other counts.</summary>
+    public int LinkIndex { get; init; }
+
+    /// <summary>A watched container's gateway address or, on an exit host, the sending host's.</summary>
+    public IPAddress? Source { get; init; }
+}

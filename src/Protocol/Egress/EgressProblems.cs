@@ -68,6 +68,30 @@ public static class EgressProblems
         Help = "Only `meshnet trace` reports this.",
     };
 
+    public static readonly ProblemType<string> NamesFull = new(
+        "egress-names-full",
+        Severity.Critical,
+        "the domain names in the egress list of container {container} have too many addresses, so new ones are refused",
+        Remedy.Steps("list the service's subnets, or 'internet', instead of the names"));
+
+    public static readonly ProblemType<string> LabelsUnsaved = new(
+        "egress-labels-unsaved",
+        Severity.Warning,
+        "after a boot, new labels meshnet.egress would apply some seconds late, as they cannot be stored: {reason}",
+        Remedy.Steps("make the state directory writable, or free some space there"));
+
+    public static readonly ProblemType<string> SavedRuleset = new(
+        "saved-ruleset-names-links",
+        Severity.Warning,
+        "{file} has MeshNet's tables, which name links that do not exist at boot, so nft may reject the whole file",
+        Remedy.Fix("sed -i.bak '/^table [a-z0-9]* meshnet[-_ ]/,/^[^[:space:]]/d' {file}"))
+    {
+        Help = "The file was written with `nft list ruleset`. The daemon writes its own tables at each start.",
+    };
+
     public static ImmutableArray<ProblemType> All =>
-        [Invalid, NotEnforced, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced, Denied];
+    [
+        Invalid, NotEnforced, NamesFull, LabelsUnsaved, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced,
+        Denied, SavedRuleset,
+    ];
 }

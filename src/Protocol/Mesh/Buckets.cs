@@ -47,6 +47,12 @@ public static class Buckets
 
     /// <summary>The private key of the device that WireGuard clients connect to.</summary>
     public const string Clients = "clients";
+
+    /// <summary>A container's id → the labels that must apply before Docker answers after a boot.</summary>
+    public const string BootLabels = "boot-labels";
+
+    /// <summary>The refused and the watched connections of this host's containers.</summary>
+    public const string Connections = "connections";
 }
 
 /// <summary>Reads the rows of one of the store's buckets, in the order of their keys.</summary>

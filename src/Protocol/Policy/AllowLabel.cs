@@ -13,7 +13,7 @@ public static class AllowLabel
     public const int RulesMax = 64;
 
     /// <summary>So that all rules together fit a record. A record that is refused would leave the container without any rule, and so open.</summary>
-    /// <limit of="Containers" beyond="it lets nobody in, with a notice">Bytes in an entry of <c>meshnet.allow</c></limit>
+    /// <limit of="Containers" beyond="it lets nobody in, with a problem">Bytes in an entry of <c>meshnet.allow</c></limit>
     public const int EntryBytesMax = 16_000;
 
     private const string From = "from:";
@@ -48,6 +48,18 @@ public static class AllowLabel
         }
 
         return ([.. rules.Take(RulesMax)], problem);
+    }
+
+    /// <summary>Finds the 443 of "from:web tcp/80,443", which looks like web's port but is open to everybody.</summary>
+    public static string? FindStrayPort(string text)
+    {
+        string[] entries = text.Split(',');
+        IEnumerable<string> strays =
+            from pair in entries.Zip(entries.Skip(1))
+            where Read(pair.First).Rules is [{ From.Length: > 0, Protocol.Length: > 0 }, ..]
+            where !pair.Second.Contains(From, StringComparison.OrdinalIgnoreCase) && !Read(pair.Second).Rules.IsEmpty
+            select pair.Second.Trim();
+        return strays.FirstOrDefault();
     }
 
     private static bool TryRead(string entry, out ImmutableArray<AllowRule> rules)

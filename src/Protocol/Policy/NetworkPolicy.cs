@@ -27,6 +27,11 @@ public sealed class NetworkPolicy
         null => _icc ? null : [],
     };
 
+    /// <summary>Only a link with rules has its connections counted, so a watched one gets at least "all".</summary>
+    public OverlayLink Apply(OverlayLink link, EndpointView? endpoint) => WatchLabel.IsOn(endpoint)
+        ? link with { AllowEntries = Of(endpoint) ?? [new(MacAddress.Zero, "", 0)], IsWatched = true }
+        : link with { AllowEntries = Of(endpoint) };
+
     /// <summary>Whether all traffic is allowed, which pings require.</summary>
     public bool AllowsAll(EndpointView from, EndpointView to) => Of(to) is null || RuleFor(from, to, "", 0) is not null;
 

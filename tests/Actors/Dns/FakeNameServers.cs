@@ -22,6 +22,11 @@ internal sealed class FakeNameServers : INameServers
 
     public void WatchRules(Action<string> drifted) => _drifted = drifted;
 
+    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers)
+    {
+        // These servers resolve no outside names.
+    }
+
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {
         Start start = new(sandbox, new FakeNameServer { Table = table });

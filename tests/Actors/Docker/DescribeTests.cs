@@ -292,7 +292,7 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("shop", "tcp", 80)], Assert.Single(Questions<DescribeEndpoint>()).Allow!.Value.AsEnumerable());
-        Assert.Contains("the label meshnet.allow has the invalid entry 'everybody'", Assert.Single(Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.allow has the invalid entry 'everybody'", Assert.Single(LabelWarnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -303,13 +303,18 @@ public sealed class DescribeTests : EngineTestKit
         Start();
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Assert.Equal([new("tcp", 80, 8080)], Assert.Single(Questions<DescribeEndpoint>()).Ingress.AsEnumerable());
-        Assert.Contains("the label meshnet.ingress has the invalid entry 'http'", Assert.Single(Notices), StringComparison.Ordinal);
+        Assert.Contains("the label meshnet.ingress has the invalid entry 'http'", Assert.Single(LabelWarnings), StringComparison.Ordinal);
 
         string alone = Mesh.EngineId('d');
         Engine.Details[alone] = Mesh.Details('d', "alone") with { Labels = Mesh.Labels(("meshnet.ingress", "80")) };
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: alone));
-        Assert.Contains("container alone: the label meshnet.ingress does nothing", Notices[^1], StringComparison.Ordinal);
+        Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Assert.Contains("container alone: the label meshnet.ingress does nothing", Assert.Single(LabelWarnings), StringComparison.Ordinal);
     }
+
+    private IEnumerable<string> LabelWarnings => MeshNet.Actors.Health.ProblemBoard.Of(Sys).Reported
+        .Where(problem => problem.Type.Code.StartsWith("label-", StringComparison.Ordinal))
+        .Select(problem => $"{problem}");
 
     [Theory]
     [InlineData(15, true)]

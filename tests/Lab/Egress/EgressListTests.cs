@@ -49,6 +49,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Eventually.Prints(
             "ingress works", () => Nat.Lab.Outside("curl", "-m", "2", $"{Nat[Edge].Address}:8025"), _ => true);
         await Shows(Office, $"! meshnet trace mail {Nat[Edge].Address}:8025 2>&1", "is not the internet there");
+        await IsRefused(Office, "mail", $"{Nat[Edge].Address}:8025");
+        await Shows(Edge, "meshnet policy ls", $"tcp/8025 to {Nat[Edge].Address}");
         using IngressFlows inbound = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Office], "mail", 25);
         using IngressFlows outbound = await OpenFlows(Office, "mail", 2525);
         await Shell(Office, $"docker exec mail ping -c 1 -W 3 -s 4000 {Outside}");
@@ -73,13 +75,14 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
             }
             """);
         const string Ping = $"ping -c 1 -W 1 -s 749 {Router}";
-        await Shell(Home, $"""
+        string pings = await Shell(Home, $"""
             docker run --rm --network closed lab {Ping} &
             docker run --rm --network none -l meshnet.network=closed lab {Ping} &
             docker run --rm --network {NatLab.Network} -l meshnet.egress=internet lab {Ping} &
             docker run --rm --network {NatLab.Network} lab ping -c 3 -i 0.2 {Router}
             wait
             """);
+        Assert.Equal(3, pings.Split("1 packets transmitted, 0 packets received").Length - 1);
         await Serve(Home, "admin", "--network", "closed", "--cap-add", "NET_ADMIN");
         await IsRefused(Home, "admin", Outside);
 
@@ -92,6 +95,60 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shell(Home, Ping);
         CommandResult tap = await Nat.Lab.Script("exec", ["home", "nft", "list table ip tap"]);
         Assert.Contains("packets 1 ", tap.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_domain_name_opens_its_address_for_one_container_and_outlasts_the_daemon()
+    {
+        const string List = "meshnet.egress=outside.example:80,28 udp/28";
+        await Serve(Home, "asks", "--network", NatLab.Network, "-l", List);
+        await Serve(Home, "silent", "--network", NatLab.Network, "-l", List);
+        await Shell(Home, $"docker run --rm --network {NatLab.Network} -l '{List}' lab curl -sS -m 20 outside.example");
+
+        await Shows(Edge, "meshnet trace asks outside.example:80", "it works");
+        (await Nat[Home].MeshNet("policy", "explain", "asks", "outside.example:81"))
+            .Complains("outside.example tcp/81");
+        await IsRefused(Home, "silent", Outside);
+        using IngressFlows flows = await OpenFlows(Home, "asks", 28);
+
+        await KillDaemon(Home);
+        await flows.Carry();
+        await Nat.Run("start", Home, "meshnet");
+        await Shows(Home, $"meshnet policy explain asks {Outside}:80", "has 'outside.example tcp/80'");
+        await flows.Carry();
+    }
+
+    [LongFact]
+    public async Task An_exit_host_lists_what_its_firewall_drops()
+    {
+        const string Rule = "DOCKER-USER -p tcp --dport 29 -j DROP";
+        await Offer(Edge, "internet");
+        await Serve(Home, "sender", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Edge].Name}");
+        await Shows(Home, $"docker exec sender {Whoami}", Nat[Edge].Address);
+        await Shell(Edge, $"iptables -I {Rule}");
+        Afterwards(() => Shell(Edge, $"iptables -D {Rule}"));
+
+        await Shell(Home, $"! docker exec sender curl -m 1 {Outside}:29");
+
+        string row = await Shows(Edge, $"meshnet policy ls | grep {Nat[Home].Name}", $"tcp/29 to {Outside}");
+        Assert.DoesNotContain("tcp/80 ", row, StringComparison.Ordinal);
+    }
+
+    [LongFact]
+    public async Task A_label_holds_from_the_first_packet_after_a_boot()
+    {
+        const string Results = "docker logs job | xargs";
+        Afterwards(() => Nat[Home].Docker("rm", "-f", "job"));
+        await Shell(Home, $"""
+            docker run -d --name job --restart always --network {NatLab.Network} -l meshnet.egress=none lab \
+              sh -c 'ping -c 1 -W 1 {Router} >/dev/null; echo $?; sleep 1000'
+            """);
+        await Shows(Home, Results, "1");
+
+        await Nat.Run("crash", Home);
+        await Nat.Run("boot", Home);
+
+        await Shows(Home, Results, "1 1");
     }
 
     [LongFact]
@@ -131,7 +188,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     [LongFact]
     public async Task What_cannot_be_enforced_or_served_is_a_problem()
     {
-        await Serve(Edge, "typo", "--network", NatLab.Network, "-l", "meshnet.egress=internet, example.com");
+        await Serve(Edge, "typo", "--network", NatLab.Network, "-l", "meshnet.egress=internet, example");
         await Serve(Edge, "lost", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Office].Name}");
         await IsRefused(Edge, "typo", Outside);
         await IsRefused(Edge, "lost", Outside);
@@ -141,7 +198,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, "meshnet status --json || true", "egress-list-invalid");
         await Shows(Edge, "meshnet status --json || true", "exit-host-unusable");
         await Shows(Edge, "meshnet status --json || true", "egress-not-enforced");
-        await Shows(Edge, $"! meshnet policy explain typo {Outside} 80 2>&1", "it can bypass the list");
+        await Shows(Edge, $"meshnet policy explain typo {Outside} 80", "bypasses its egress list");
+        (await Nat[Edge].MeshNet("trace", "typo", $"{Outside}:80")).Complains("egress-not-enforced");
 
         await Serve(Edge, "apart", "-l", "meshnet.egress=none");
         await Shows(Edge, "meshnet status || true", "container apart can bypass");
@@ -162,6 +220,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, "meshnet policy ls", $"tcp/80 to {Outside}");
         await Shows(Edge, $"meshnet trace trial {Outside}:80", "it works");
         await Shows(Edge, $"! meshnet policy explain trial {Outside}:80 2>&1", "dry run");
+        await Shows(Edge, "meshnet status", "policy-dry-run");
     }
 
     [LongFact]

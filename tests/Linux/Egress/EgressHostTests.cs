@@ -1,6 +1,8 @@
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Linux.Tests.Egress;
@@ -11,12 +13,15 @@ public sealed class EgressHostTests : IDisposable
     private const string Listed = "172.18.0.1";
     private const string Unlisted = "172.18.0.2";
 
+    private static readonly string[] s_servers = ["203.0.113.1", "203.0.113.2", "192.168.7.1"];
+
     private static readonly EgressPlan s_holding =
         new([], [], HoldsNewLinks: true, new(EgressList.None, IsDryRun: false), EgressSite.Empty, Transit: null);
 
     private readonly TestNamespace _host = new("host");
     private readonly TestNamespace _running = new("running");
     private readonly TestNamespace _starting = new("starting");
+    private readonly Clock _clock = new();
     private readonly GatewayHost _gateway;
     private readonly EgressHost _rules;
     private readonly ContainerLink _link;
@@ -24,7 +29,7 @@ public sealed class EgressHostTests : IDisposable
     public EgressHostTests()
     {
         _gateway = new(NetworkNamespace.Open(_host.Path), new(), TestNamespace.Directory);
-        _rules = new(_gateway);
+        _rules = new(_gateway, _clock);
         _host.Execute("sh", "-ec", $"""
             ip link add docker_gwbridge address 02:00:00:00:00:01 up type bridge
             ip address add {Listed}/16 dev docker_gwbridge
@@ -61,7 +66,7 @@ public sealed class EgressHostTests : IDisposable
     public void The_next_daemon_takes_over_a_hold_that_was_flushed()
     {
         _host.Execute("nft", "flush ruleset");
-        EgressHost next = new(_gateway);
+        EgressHost next = new(_gateway, _clock);
 
         Assert.True(next.ReadState().HoldsNewLinks);
         Assert.Empty(next.Ensure(s_holding).Faults);
@@ -80,7 +85,7 @@ public sealed class EgressHostTests : IDisposable
 
         Assert.True(Reaches(_starting, Listed));
         Assert.False(Reaches(_starting, Unlisted));
-        Assert.Contains(new(_link.Index, IPAddress.Parse(Unlisted), "ping", 1), _rules.ReadRefusals([_link]));
+        Assert.Contains(Refusals(), one => $"{one.To} {one.What} {one.Packets}" == $"{Unlisted} ping 1");
 
         _host.Execute("nft", "flush ruleset");
         Assert.False(Reaches(_starting, Unlisted));
@@ -114,7 +119,7 @@ public sealed class EgressHostTests : IDisposable
         Assert.True(_rules.Ensure(plan).IsUnchanged);
 
         Assert.Empty(_rules.Ensure(PlanOf("internet tcp/443")).Faults);
-        Assert.Equal(["tcp/80", "tcp/81"], RefusalsAfter(80));
+        Assert.Equal(["tcp/80"], RefusalsAfter(80));
 
         string[] RefusalsAfter(params int[] ports)
         {
@@ -123,8 +128,95 @@ public sealed class EgressHostTests : IDisposable
                 _starting.TryExecute("timeout", "2", "bash", "-c", $"</dev/tcp/{server}/{port}");
             }
 
-            return [.. _rules.ReadRefusals([_link]).Select(one => one.What).Order(StringComparer.Ordinal)];
+            return [.. Refusals().Select(one => one.What).Order(StringComparer.Ordinal)];
         }
+    }
+
+    [PrivilegedFact]
+    public void A_lookup_opens_its_public_addresses_through_a_restart_a_new_table_and_a_flush()
+    {
+        using TestNamespace outside = ConnectOutside();
+        EgressPlan plan = PlanOf("*.example.org");
+        Assert.Empty(_rules.Ensure(plan).Faults);
+        Assert.Empty(Reached());
+
+        _rules.Learn(_link.Index, Lookup("api.example.org", s_servers[0], s_servers[2]));
+        _rules.Learn(_link.Index, Lookup("badexample.org", s_servers[1]));
+        Assert.Equal([s_servers[0]], Reached());
+        Assert.True(_rules.Ensure(plan).IsUnchanged);
+
+        EgressHost next = new(_gateway, _clock);
+        Assert.Empty(next.Ensure(PlanOf("example.com, *.example.org")).Faults);
+        _host.Execute("nft", "flush ruleset");
+        Assert.Empty(next.Ensure(plan).Faults);
+        Assert.Equal([s_servers[0]], Reached());
+    }
+
+    [PrivilegedFact]
+    public void An_address_closes_a_day_after_its_lookup_unless_it_has_a_connection()
+    {
+        using TestNamespace outside = ConnectOutside();
+        EgressPlan plan = PlanOf("example.org");
+        Assert.Empty(_rules.Ensure(plan).Faults);
+        _rules.Learn(_link.Index, Lookup("example.org", s_servers));
+        Assert.True(Reaches(_starting, s_servers[1]));
+
+        _clock.Elapsed = TimeSpan.FromHours(25);
+        Assert.Empty(_rules.Ensure(plan).Faults);
+
+        Assert.Equal([s_servers[1]], Reached());
+    }
+
+    [PrivilegedFact]
+    public void Watching_counts_what_the_list_allows_and_nothing_of_other_containers()
+    {
+        ImmutableArray<IPAddress> both = [IPAddress.Parse("172.18.0.10"), IPAddress.Parse("172.18.0.11")];
+        Assert.Empty(_rules.Ensure(PlanOf(Listed) with { Watched = [both[1]] }).Faults);
+
+        Assert.True(Reaches(_running, Listed));
+        Assert.True(Reaches(_starting, Listed));
+        Assert.False(Reaches(_starting, Unlisted));
+
+        EgressCount seen = Assert.Single(_rules.TakeCounts([], both));
+        Assert.Equal($"Allowed {both[1]} {Listed} 1", $"{seen.Outcome} {seen.Source} {seen.To} {seen.Packets}");
+        Assert.Empty(_rules.TakeCounts([], both));
+    }
+
+    [PrivilegedFact]
+    public void A_saved_ruleset_is_found_and_its_remedy_leaves_the_operators_tables()
+    {
+        string file = Path.Combine(Directory.CreateTempSubdirectory().FullName, "nftables.conf");
+        SavedRulesets saved = new(file);
+        Assert.Empty(_rules.Ensure(PlanOf("internet")).Faults);
+        _host.Execute("sh", "-ec", $"nft add table inet firewall; nft list ruleset >{file}");
+        Assert.Equal(file, Assert.Single(saved.FindWithLinks()));
+
+        _host.Execute("sh", "-ec", EgressProblems.SavedRuleset.Raise(file, file).Remedy);
+
+        Assert.Empty(saved.FindWithLinks());
+        Assert.Equal("table inet firewall {\n}\n", File.ReadAllText(file));
+        Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+    }
+
+    private static DnsLookup Lookup(string name, params string[] addresses) =>
+        new(name, [.. addresses.Select(IPAddress.Parse)]);
+
+    private string[] Reached() => [.. s_servers.Where(server => Reaches(_starting, server))];
+
+    private ImmutableArray<EgressCount> Refusals() => _rules.TakeCounts([_link.Index], []);
+
+    private TestNamespace ConnectOutside()
+    {
+        TestNamespace outside = new("outside");
+        outside.Execute("sh", "-ec", $"""
+            ip link add eth0 up type veth peer name uplink netns {_host.Path}
+            for server in {string.Join(' ', s_servers)}; do ip address add $server dev eth0; done
+            ip route add default via {Listed} dev eth0 onlink
+            """);
+        _host.Execute("sh", "-ec", "ip link set uplink up; ip route add default dev uplink");
+        _host.Execute("sysctl", "net.ipv4.ip_forward=1");
+        _starting.Execute("ip", "route", "add", "default", "via", Listed);
+        return outside;
     }
 
     private EgressPlan PlanOf(string list)
@@ -145,5 +237,14 @@ public sealed class EgressHostTests : IDisposable
             """);
         _host.Execute("ip", "link", "set", name, "master", "docker_gwbridge", "up");
         return new(_host.Netlink.Links.Get(name).Index, name, IsIngress: false);
+    }
+
+    private sealed class Clock : TimeProvider
+    {
+        public TimeSpan Elapsed { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Elapsed.Ticks;
     }
 }

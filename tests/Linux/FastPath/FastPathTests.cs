@@ -231,7 +231,7 @@ public sealed class FastPathTests : IDisposable
 
         using Socket refused = _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
         Task connecting = refused.ConnectAsync(IPAddress.Parse("10.0.0.2"), 81);
-        Assert.True(Eventually.Holds(() => _lab.Networks[1].Refusals().Any(refusal => refusal.Port == 81)));
+        Assert.True(Eventually.Holds(() => _lab.Networks[1].TakeCounts().Any(refusal => refusal.What == "tcp/81")));
         Assert.False(connecting.IsCompleted);
     }
 

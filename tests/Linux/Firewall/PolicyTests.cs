@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using MeshNet.Linux.Nftables;
-using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Tests.Overlay;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Linux.Tests.Firewall;
 
@@ -15,6 +15,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     private static readonly IPAddress ServerAddress = TwoHosts.AddressOf(TwoHosts.Local(1));
     private static readonly IPAddress ServerIpv6Address = TwoHosts.AddressOf(TwoHosts.Local(1), isIPv6: true);
 
+    private readonly List<InboundCount> _counts = [];
     private readonly TwoHosts _lab = new(hasFastPath: hasFastPath);
 
     public void Dispose()
@@ -33,7 +34,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         Assert.True(CanConnect(Open, isIpv6));
         long repeated = Repeated();
         Assert.False(CanConnect(Shut, isIpv6));
-        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, "tcp", Shut, 1 + Repeated() - repeated)], Refusals());
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, $"tcp/{Shut}", 1 + Repeated() - repeated)], Refusals());
 
         Admit(new AllowEntry(MacAddress.Zero, "tcp", Shut), new AllowEntry(MacAddress.Parse("02:42:0a:00:00:77"), "tcp", Open));
         Assert.Equal((false, true), (CanConnect(Open, isIpv6), CanConnect(Shut, isIpv6)));
@@ -61,7 +62,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         _lab.Attach();
         Admit(new AllowEntry(Client, "tcp", Open));
         Assert.False(_lab.CanPing(ServerAddress.ToString()));
-        Assert.Contains(Refusals(), refusal => refusal is { Protocol: "", Port: 0, Packets: 1 } && refusal.From == Client);
+        Assert.Contains(Refusals(), refusal => refusal is { What: "ping", Packets: 1 } && refusal.From == Client);
         Admit(new AllowEntry(Client, "", 0));
         Assert.True(_lab.CanPing(ServerAddress.ToString()));
     }
@@ -74,7 +75,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         using Socket asking = OpenUdp(1, Open);
         using Socket answering = OpenUdp(0, Open);
         Send(answering, ServerAddress, Open);
-        Assert.True(Eventually.Holds(() => Refusals().Any(refusal => refusal.Protocol == "udp")));
+        Assert.True(Eventually.Holds(() => Refusals().Any(refusal => refusal.What.StartsWith("udp", StringComparison.Ordinal))));
         Send(asking, TwoHosts.AddressOf(TwoHosts.Local(0)), Open);
         Assert.Equal(1, answering.Receive(new byte[9]));
         Send(answering, ServerAddress, Open);
@@ -121,7 +122,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         using Socket listener = Listen(Shut, isIpv6: false);
         using Socket connection = OpenTcp();
         await connection.ConnectAsync(ServerAddress, Shut).WaitAsync(TimeSpan.FromSeconds(10));
-        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, "tcp", Shut, 1)], Refusals());
+        Assert.Equal<Refusal>([new(TwoHosts.Local(1).Name, Client, $"tcp/{Shut}", 1)], Refusals());
     }
 
     [PrivilegedFact]
@@ -181,7 +182,19 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
 
     private void Admit(params ImmutableArray<AllowEntry> allowEntries) => Assert.Empty(_lab.Networks[1].Apply(Plan(allowEntries)).Faults);
 
-    private ImmutableArray<Refusal> Refusals() => _lab.Networks[1].Refusals();
+    private ImmutableArray<Refusal> Refusals()
+    {
+        _counts.AddRange(_lab.Networks[1].TakeCounts());
+        return
+        [
+            .. from count in _counts
+               where count.Outcome == ConnectionOutcome.Refused
+               group count.Packets by new Refusal(count.LinkName, count.From, count.What, 0) into same
+               select same.Key with { Packets = same.Sum() },
+        ];
+    }
+
+    private sealed record Refusal(string LinkName, MacAddress From, string What, long Packets);
 
     /// <summary>How often the client has sent a first packet again. On a slow machine it does so before the refusal is read.</summary>
     private long Repeated() => long.Parse(
@@ -218,7 +231,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
         return null;
     }
 
-    private long Refused(ushort port) => Refusals().Where(refusal => refusal.Protocol == "tcp" && refusal.Port == port).Sum(refusal => refusal.Packets);
+    private long Refused(ushort port) => Refusals().Where(refusal => refusal.What == $"tcp/{port}").Sum(refusal => refusal.Packets);
 
     private Socket OpenTcp() => _lab.Containers[0].Namespace.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
 

@@ -85,8 +85,8 @@ public sealed class NftablesTableTests
 
         Assert.Null(table.Ensure());
         Assert.Equal((7, 700), table.Read()!.Counters["hits"]);
-        Assert.Equal([("flows", "eth0 . 53", 3)], table.Read()!.Counted);
-        Assert.Empty(table.Read(sets: [])!.Counted);
+        Assert.Equal(["eth0 . 53"], table.Read()!.ElementsOf("flows"));
+        Assert.Empty(table.Read(sets: [])!.ElementsOf("flows"));
     }
 
     [PrivilegedFact]

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -104,6 +105,9 @@ internal sealed class FakeControl
 
     public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);
 
+    public Task<ContainerAccess[]> ConnectionsAsync(CancellationToken cancellation) =>
+        Task.FromResult<ContainerAccess[]>([]);
+
     public Task<string> InitAsync(InitRequest request, CancellationToken cancellation) => Init?.Invoke() ?? Record("init");
 
     public Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation) => Record($"join {command.Address} with {command.Token}");
@@ -111,7 +115,7 @@ internal sealed class FakeControl
     public IReadOnlyList<DaemonFeature> Features => FeatureList.All;
 
     public Task<EgressStatus> EgressAsync(CancellationToken cancellation) =>
-        Task.FromResult(new EgressStatus([], [], EgressSite.Empty, IsDryRun: false));
+        Task.FromResult(new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false));
 
     public T Service<T>() => (T)(object)this;
 

@@ -13,6 +13,7 @@ using MeshNet.Actors.Health;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Policy;
 using MeshNet.Actors.Transport;
 using MeshNet.Contracts;
 using MeshNet.Daemon.AdminCluster;
@@ -305,7 +306,8 @@ internal sealed class NodeScript
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),
         GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
-        GetEgressStatus => new EgressStatus([], [], EgressSite.Empty, IsDryRun: false),
+        GetEgressStatus => new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false),
+        GetConnectionHistory => new RecordedConnections([], DateTimeOffset.UnixEpoch),
         GetClientsStatus => new ClientsStatus(null, ImmutableSortedDictionary<string, ClientTraffic>.Empty, []),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),

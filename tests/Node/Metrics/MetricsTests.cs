@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MeshNet.Actors.Clients;
-using MeshNet.Actors.Egress;
 using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Policy;
 using MeshNet.Actors.Transport;
 using MeshNet.Daemon.Api;
 using MeshNet.Daemon.Lifecycle;
@@ -11,9 +11,9 @@ using MeshNet.Linux.Links;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Node.Tests.Reference;
 using MeshNet.Node.Tests.Storage;
-using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Node.Tests.Metrics;
 
@@ -151,11 +151,10 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };
-        _world.Node.Answers[typeof(GetEgressStatus)] = () => new EgressStatus(
-            [new("web", "demo", [], EgressList.None, "its label", [], [new(7, "veth", IsIngress: false)])],
-            [new(7, IPAddress.Parse("192.168.1.1"), "tcp/80", 3)],
-            EgressSite.Empty,
-            IsDryRun: false);
+        ConnectionOwner web = new("web", "web", "demo", IsWatched: false);
+        _world.Node.Answers[typeof(GetConnectionHistory)] = () => new RecordedConnections(
+            [new(web, ConnectionDirection.Outbound, ConnectionOutcome.Refused, "192.168.1.1", "tcp/80", 3, default)],
+            Now: default);
         _world.Node.Answers[typeof(GetClientsStatus)] = () => new ClientsStatus(
             null,
             ImmutableSortedDictionary<string, ClientTraffic>.Empty.Add("laptop", new(new([.. new byte[WireGuardKey.Length]]), DateTimeOffset.UnixEpoch.AddDays(1), 1, 2)),

@@ -10,6 +10,10 @@ public sealed class EgressListTests
     [InlineData("internet, 192.168.1.7/24@home", "192.168.1.0/24@home, internet")]
     [InlineData("internet, internet tcp/25 @ a + b", "internet@a+b tcp/25, internet")]
     [InlineData("0.0.0.0/0, internet@a, fd00::1 udp/1-9", "fd00::1 udp/1-9, internet@a, 0.0.0.0/0")]
+    [InlineData("192.168.1.1:80, [fd00::1]:53/udp", "fd00::1 udp/53, 192.168.1.1 tcp/80")]
+    [InlineData("internet udp/53,123, tcp/80", "internet udp/53, internet udp/123, internet tcp/80")]
+    [InlineData("10.0.0.1:80,443@a", "10.0.0.1@a tcp/80, 10.0.0.1@a tcp/443")]
+    [InlineData("*.example.org, API.example.com.:443", "api.example.com tcp/443, *.example.org")]
     public void A_list_is_read_with_its_narrowest_rule_first(string text, string expected)
     {
         EgressList list = EgressList.Parse(text);
@@ -19,11 +23,14 @@ public sealed class EgressListTests
     }
 
     [Theory]
-    [InlineData("example.com")]
+    [InlineData("example.com@edge")]
+    [InlineData("intenet")]
+    [InlineData("*.com")]
+    [InlineData("a.*.com")]
     [InlineData("none")]
     [InlineData("443")]
     [InlineData("10.1")]
-    [InlineData("10.0.0.1:80")]
+    [InlineData("10.0.0.1:")]
     [InlineData("10.0.0.0/33")]
     [InlineData("internet@")]
     [InlineData("internet@a+")]
@@ -47,6 +54,9 @@ public sealed class EgressListTests
     [InlineData("internet", "10.0.0.0/8", "none")]
     [InlineData("internet 1-100", "internet@edge 80-443", "internet@edge tcp/80-100")]
     [InlineData("10.0.0.0/8 80", "10.1.0.0/16, 11.0.0.1", "10.1.0.0/16 tcp/80")]
+    [InlineData("*.example.org", "a.example.org 443, example.org", "a.example.org tcp/443")]
+    [InlineData("example.org", "internet 443", "example.org tcp/443")]
+    [InlineData("example.org", "internet@edge, 203.0.113.0/24", "none")]
     public void Two_lists_allow_what_both_have(string one, string other, string both) =>
         Assert.Equal(both, $"{EgressList.Parse(one).Intersect(EgressList.Parse(other))}");
 
@@ -70,7 +80,7 @@ public sealed class EgressListTests
     [Fact]
     public void Any_text_gives_a_list_that_reads_back_the_same()
     {
-        string[] parts = "internet|none|10.0.0.1|fd00::|/|8|0|@|+|a| | |,|tcp/|80|-|:|[|]|%|\"|\0|é".Split('|');
+        string[] parts = "*.|a.bc|.|internet|none|10.0.0.1|fd00::|/|8|0|@|+|a| | |,|tcp/|80|-|:|[|]|%|\"|\0|é".Split('|');
         SplitMix64 random = new(1);
         for (int round = 0; round < 50_000; round++)
         {

@@ -15,6 +15,11 @@ internal sealed class NameServers : INameServers
         // Simulated sandboxes have no rules that could be removed.
     }
 
+    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers)
+    {
+        // Simulated containers look up no outside names.
+    }
+
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {
         Server server = new(this, sandbox.Path, table);

@@ -1,10 +1,12 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Egress;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Simulation.Adapters;
 
 /// <summary>A host's egress rules. They outlive the daemon, and end with the host's power.</summary>
-internal sealed class SimulatedEgress : IEgressKernel
+internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
 {
     private readonly SortedDictionary<int, FilteredLink> _filtered = [];
     private Engine? _engine;
@@ -28,7 +30,18 @@ internal sealed class SimulatedEgress : IEgressKernel
 
     public EgressSite ReadSite() => EgressSite.Empty;
 
-    public ImmutableArray<EgressRefusal> ReadRefusals(IEnumerable<ContainerLink> links) => [];
+    public ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched) => [];
+
+    public void Learn(int link, DnsLookup lookup) => throw new NotSupportedException("no outside name is simulated");
+
+    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => [];
+
+    public ImmutableArray<string> FindSavedRulesets() => [];
+
+    public IDisposable? WatchLinks(Action changed) => null;
+
+    public string? FindContainerId(string sandboxPath) =>
+        Running.FirstOrDefault(one => one.SandboxPath == sandboxPath)?.Id;
 
     public SandboxLinks? FindLinks(string sandboxPath) => Running
         .Where(one => sandboxPath == one.SandboxPath || sandboxPath == $"/proc/{one.ProcessId}/ns/net")

@@ -340,7 +340,8 @@ internal sealed partial class Host
             new MeshNodeAdapters(Disk, Network,
             [
                 DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
-                EgressActor.Feature(Egress.Over(Engine), engine, engine, new(ExitFor, IsDryRun: false)),
+                LocalContainersActor.Feature(Egress.Over(Engine), engine),
+                EgressActor.Feature(Egress, new(ExitFor, IsDryRun: false)),
                 DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, engine, IngressLimits),
                 FeatureActor.Of("transit", (_, parts) => new TransitActor(Routing, parts.Mesh)),
                 FeatureActor.Of("bridges", (_, parts) => new BridgesActor(Routing, parts.Mesh)),

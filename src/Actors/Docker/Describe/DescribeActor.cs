@@ -210,6 +210,7 @@ internal sealed class DescribeActor : WorkQueueActor
     {
         SortedSet<string> wanted = new(_inventory.Compare(listing), StringComparer.Ordinal);
         wanted.UnionWith(_stacks.Compare(listing));
+        wanted.UnionWith(_findings.Ids.Where(id => !_inventory.IsRunning(id)));
         wanted.UnionWith(_own.All.Where(own => own.Endpoint.HasExited).Select(own => own.Endpoint.Record.ContainerId).Where(_inventory.IsRunning));
         if (listing.First)
         {
@@ -315,13 +316,15 @@ internal sealed class DescribeActor : WorkQueueActor
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
         bool sharesStack = SharedStacks.Shares(details.NetworkMode);
-        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) || sharesStack ? _options.LabelPrefixes : []);
+        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) || sharesStack ? _options.LabelPrefixes.Add(WatchLabel.Name) : []);
         if (sharesStack)
         {
             _stacks.Put(details, [.. ports.Take(ExposedPorts.RangesMax)], labels.Replicated);
         }
 
-        _findings.Put(details, labels, IsOnMesh(details));
+        IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
+        string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
+        _findings.Put(details, labels, IsOnMesh(details), stackOwner);
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
@@ -339,31 +342,10 @@ internal sealed class DescribeActor : WorkQueueActor
         {
             Notify(ContainerProblems.NamesOmitted.Raise(EndpointRecord.ShortId(details.Id), (container: EndpointRecord.ShortId(details.Id), reason: excess)));
         }
-
-        if (changes.Length > 0)
-        {
-            ReportProblem(details, EngineNames.AllowLabel, allow?.Problem);
-        }
-
-        // Reported even if nothing changed: a wholly invalid label gives the same description as no label.
-        ReportProblem(details, EngineNames.VipLabel, VirtualIpLabel.Read(details.Labels).Error);
-        ReportProblem(details, EngineNames.IngressLabel, ingress?.Problem);
-        if (ingress is { Ports.IsEmpty: false } && !IsOnMesh(details))
-        {
-            Notify(LabelProblems.IngressWithoutNetwork.Raise(details.Name, details.Name));
-        }
     }
 
     private bool IsOnMesh(EngineContainerDetails container) =>
         container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Endpoints.Any(endpoint => _view!.Bindings.ContainsKey(endpoint.NetworkId));
-
-    private static void ReportProblem(EngineContainerDetails container, string label, string? problem)
-    {
-        if (problem is not null)
-        {
-            Notify(LabelProblems.EntryIgnored.Raise(container.Name, (container: container.Name, label, reason: problem)));
-        }
-    }
 
     /// <summary>A slow start holds the container's lock, so the inspection fails; the start event triggers another.</summary>
     private void OnNotInspected(NotInspected failed)

@@ -4,21 +4,20 @@ using MeshNet.Actors.Health;
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
-/// Reports the running containers whose labels do not all fit into their records, seem to hold a credential, or need a
-/// mesh network that the container lacks.
+/// Reports the running containers whose labels do not all fit into their records, seem to hold a credential, or fail
+/// one of the <see cref="LabelChecks"/>.
 /// </summary>
 internal sealed class LabelFindings(ProblemReporter problems)
 {
     private readonly SortedDictionary<string, Problem[]> _open = new(StringComparer.Ordinal);
 
     /// <summary>Values may be secrets, so the problems name only keys.</summary>
-    public void Put(EngineContainerDetails container, LabelSelection labels, bool isOnMesh)
+    public void Put(EngineContainerDetails container, LabelSelection labels, bool isOnMesh, string? stackOwner)
     {
         string name = container.Name;
-        bool isElsewhere = !isOnMesh && container.NetworkMode != EngineNames.NoneMode;
         Problem?[] found =
         [
-            isElsewhere ? LabelNames.ProblemWithoutNetwork(name, container.Labels) : null,
+            .. LabelChecks.Of(container, isOnMesh, stackOwner),
             labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
             labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
         ];
@@ -31,6 +30,9 @@ internal sealed class LabelFindings(ProblemReporter problems)
         _open[container.Id] = open;
         Report();
     }
+
+    /// <summary>The containers that have a problem.</summary>
+    public IEnumerable<string> Ids => _open.Keys;
 
     public void Forget(string containerId)
     {

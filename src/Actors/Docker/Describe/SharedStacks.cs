@@ -15,6 +15,14 @@ internal sealed class SharedStacks
 
     public static bool Shares(string networkMode) => networkMode.StartsWith(ModePrefix, StringComparison.Ordinal);
 
+    /// <summary>The name, or else the short id, of the container that a network mode refers to.</summary>
+    public static string OwnerOf(string networkMode, IEnumerable<EndpointView> endpoints)
+    {
+        string joined = networkMode[ModePrefix.Length..].TrimStart('/');
+        return endpoints.FirstOrDefault(one => one.Record.ContainerId == joined)?.Name
+            ?? (joined.All(char.IsAsciiHexDigit) ? EndpointRecord.ShortId(joined) : joined);
+    }
+
     /// <returns>The containers to inspect, because what is known of them may be stale.</returns>
     public IEnumerable<string> Compare(EngineListing listing)
     {

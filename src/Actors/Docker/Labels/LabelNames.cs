@@ -1,5 +1,5 @@
 using MeshNet.Protocol.Dns;
-using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker.Labels;
 
@@ -24,8 +24,9 @@ public static class LabelNames
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
         (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
             + "forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
-        (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, and through "
-            + "which exit hosts. It replaces the networks' option `egress`."),
+        (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, by address "
+            + "or domain name, and through which exit hosts. It replaces the networks' option `egress`."),
+        (WatchLabel.Name, "true", "Records the container's connections for `meshnet policy suggest` and the web page."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
@@ -33,13 +34,19 @@ public static class LabelNames
     /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
     public static bool IsForJoining(string label) => IsOurs(label) && label is not (
         EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel
-        or EgressList.Label);
+        or EgressList.Label or WatchLabel.Name);
 
-    /// <summary>No label has an effect outside the mesh's networks, which is a problem if it restricts.</summary>
-    public static Problem? ProblemWithoutNetwork(string container, ImmutableSortedDictionary<string, string> labels) =>
-        labels.ContainsKey(EgressList.Label)
-            ? EgressProblems.NotEnforced.Raise(container, (container, "it has no mesh network of its own"))
-            : null;
+    /// <summary>The label that a key such as MESHNET_EGRESS, mesnet.allow or com.meshnet.allow stands for.</summary>
+    /// <returns>Null if it is near none.</returns>
+    public static string? FindMeant(string key)
+    {
+        const int EditsMax = 2;
+        string text = NameComparer.Fold(key).Trim();
+        return All.Select(known => known.Name)
+            .Where(name => text.EndsWith($".{name}", StringComparison.Ordinal)
+                || (Math.Abs(text.Length - name.Length) <= EditsMax && Spelling.Distance(text, name) <= EditsMax))
+            .MinBy(name => Spelling.Distance(text, name));
+    }
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);
 

@@ -28,7 +28,7 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<(string container, string label, string reason)> EntryIgnored = new(
-        "label-entry-ignored", Severity.Notice,
+        "label-entry-ignored", Severity.Warning,
         "container {container}: the label {label} {reason} (recreate it with another label)",
         Remedy.Inspect("docker inspect {container}"))
     {
@@ -37,9 +37,15 @@ public static class LabelProblems
             + "Correct the label and create the container again.",
     };
 
+    public static readonly ProblemType<(string container, string port)> OpenToAll = new(
+        "label-allows-everybody",
+        Severity.Warning,
+        "container {container}: the label meshnet.allow opens {port} to everybody, because a comma begins a new rule",
+        Remedy.Steps("replace that comma with a blank, or write 'from:* {port}' if you mean everybody"));
+
     public static readonly ProblemType<string> IngressWithoutNetwork = new(
         "label-ingress-without-network",
-        Severity.Notice,
+        Severity.Warning,
         "container {container}: the label meshnet.ingress does nothing, because the container is not on a meshnet network",
         Remedy.Fix("docker network connect NETWORK {container}"))
     {

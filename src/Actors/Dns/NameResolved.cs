@@ -1,0 +1,33 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Actors.Dns;
+
+/// <summary>On the event stream: a container that is watched or has an egress list has looked up a name.</summary>
+/// <param name="Opened">The reply waits for this, so that the first connection passes. Null if it need not.</param>
+public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, TaskCompletionSource? Opened)
+{
+    /// <summary>The observers for <see cref="INameServers.WatchLookups"/>.</summary>
+    internal static ImmutableSortedDictionary<string, Func<DnsLookup, Task>> ObserversOf(
+        LocalContainers containers, IEnumerable<Sandbox> sandboxes, EventStream events)
+    {
+        IEnumerable<KeyValuePair<string, Func<DnsLookup, Task>>> observers =
+            from container in containers.All
+            where container.NeedsRules
+            from sandbox in sandboxes
+            where container.Endpoints.Any(sandbox.Endpoints.ContainsKey)
+            select KeyValuePair.Create(sandbox.Place.Path, (DnsLookup lookup) => Publish(container, lookup, events));
+        return observers.DistinctBy(one => one.Key).ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
+
+    private static Task Publish(LocalContainer container, DnsLookup lookup, EventStream events)
+    {
+        bool isListed = container.NetworkLists.Select(one => one.List)
+            .Append(container.Labels?.Egress ?? EgressList.None)
+            .Any(list => list.Rules.Any(rule => rule.CoversName(lookup.Name)));
+        TaskCompletionSource? opened =
+            isListed || container.Labels is null ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+        events.Publish(new NameResolved(container.Endpoints[0], lookup, opened));
+        return opened?.Task ?? Task.CompletedTask;
+    }
+}

@@ -1,0 +1,87 @@
+using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Actors.Docker.Labels;
+
+/// <summary>Finds the labels that do not do what their author must have meant.</summary>
+public static class LabelChecks
+{
+    /// <param name="stackOwner">The container whose network stack this one shares; null if it has its own.</param>
+    public static IEnumerable<Problem> Of(EngineContainerDetails container, bool isOnMesh, string? stackOwner)
+    {
+        IEnumerable<Problem> problems = Misplaced(container).Concat(Invalid(container.Name, container.Labels));
+        return isOnMesh ? problems : problems.Concat(WithoutNetwork(container, stackOwner));
+    }
+
+    public static IEnumerable<Problem> OfNetwork(NetworkRecord network) =>
+        from key in network.Labels.Keys
+        let meant = key == DriverOption.Egress.Name ? EgressList.Label : LabelNames.FindMeant(key)
+        where IsAboutAccess(meant)
+        let place = meant == EgressList.Label
+            ? "use the option '-o egress=LIST', or driver_opts in Compose"
+            : $"give its containers the label {meant}"
+        select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, place));
+
+    private static bool IsAboutAccess(string? label) =>
+        label is EgressList.Label or EngineNames.AllowLabel or EngineNames.IngressLabel or WatchLabel.Name;
+
+    private static Problem Ignored(string container, string key, string reason) =>
+        LabelProblems.Ignored.Raise($"{container} {key}", (container, reason));
+
+    /// <summary><see cref="LabelReader"/> reports the unknown keys that begin with "meshnet.".</summary>
+    private static IEnumerable<Problem> Misplaced(EngineContainerDetails container) =>
+        from given in container.Labels.Keys.Where(key => !LabelNames.IsOurs(key))
+            .Select(key => (Kind: "label", Key: key))
+            .Concat(container.VariableNames.Select(key => (Kind: "environment variable", Key: key)))
+        let meant = LabelNames.FindMeant(given.Key)
+        where IsAboutAccess(meant) && !container.Labels.ContainsKey(meant)
+        let reason = $"the {given.Kind} {given.Key} does nothing: did you mean the label {meant}?"
+        select Ignored(container.Name, meant, reason);
+
+    private static IEnumerable<Problem> Invalid(string name, ImmutableSortedDictionary<string, string> labels)
+    {
+        string allow = labels.GetValueOrDefault(EngineNames.AllowLabel, "");
+        string? ingress = labels.GetValueOrDefault(EngineNames.IngressLabel);
+        (string Label, string? Reason)[] errors =
+        [
+            (EngineNames.AllowLabel, AllowLabel.Read(allow).Problem),
+            (EngineNames.IngressLabel, ingress is null ? null : IngressLabel.Read(ingress).Problem),
+            (EngineNames.VipLabel, VirtualIpLabel.Read(labels).Error),
+            (WatchLabel.Name, WatchLabel.Read(labels) is null ? "is neither true nor false, and is ignored" : null),
+        ];
+        foreach ((string label, string? reason) in errors.Where(one => one.Reason is not null))
+        {
+            yield return LabelProblems.EntryIgnored.Raise($"{name} {label}", (name, label, reason!));
+        }
+
+        if (AllowLabel.FindStrayPort(allow) is { } port)
+        {
+            yield return LabelProblems.OpenToAll.Raise(name, (name, port));
+        }
+    }
+
+    private static IEnumerable<Problem> WithoutNetwork(EngineContainerDetails container, string? stackOwner)
+    {
+        string name = container.Name;
+        string why = stackOwner is null
+            ? "it has no mesh network of its own"
+            : $"it shares the network stack of container {stackOwner}, which needs the label instead";
+        bool isIsolated = container.NetworkMode == EngineNames.NoneMode;
+        foreach (string label in container.Labels.Keys.Where(LabelNames.IsKnown))
+        {
+            if (label == EngineNames.IngressLabel && stackOwner is null)
+            {
+                yield return LabelProblems.IngressWithoutNetwork.Raise(name, name);
+            }
+            else if (label == EgressList.Label && !isIsolated)
+            {
+                yield return EgressProblems.NotEnforced.Raise(name, (name, why));
+            }
+            else if (stackOwner is null ? IsAboutAccess(label) && !isIsolated : !LabelNames.IsForJoining(label))
+            {
+                yield return Ignored(name, label, $"the label {label} does nothing, because {why}");
+            }
+        }
+    }
+}

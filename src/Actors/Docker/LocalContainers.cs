@@ -1,0 +1,77 @@
+using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Actors.Docker;
+
+/// <summary>
+/// This host's containers on mesh networks. <see cref="LocalContainersActor"/> publishes it on the event stream after
+/// each change, and before later join hooks are asked.
+/// </summary>
+public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
+{
+    public static readonly LocalContainers None = new([]);
+
+    public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
+}
+
+/// <summary>On the event stream: an actor that has just started asks for the next publication.</summary>
+public sealed record LocalContainersWanted;
+
+/// <param name="Id">Empty while it is not known.</param>
+/// <param name="Networks">In the order of their names.</param>
+public sealed record LocalContainer(
+    string Id, string Name, ImmutableArray<EndpointId> Endpoints, ImmutableArray<NetworkRecord> Networks)
+{
+    public string Service { get; init; } = Name;
+
+    /// <summary>Null while they are not known.</summary>
+    public AccessLabels? Labels { get; init; }
+
+    /// <summary>The egress lists of its networks.</summary>
+    public ImmutableArray<(string Network, EgressList List)> NetworkLists { get; init; } = [];
+
+    /// <summary>Docker has not named the container, and it may be one that has the label of an egress list.</summary>
+    public bool IsUnidentified { get; init; }
+
+    /// <summary>Null until the first search has ended; 0 if that found none.</summary>
+    public int? ProcessId { get; init; }
+
+    /// <summary>Its links on the host and its gateway addresses; null while its namespace cannot be read.</summary>
+    public SandboxLinks? Links { get; init; }
+
+    /// <summary>It may be about to get a link on a gateway bridge.</summary>
+    public bool IsStarting { get; init; }
+
+    public bool HasExited { get; init; }
+
+    public bool IsWatched => Labels is { IsWatched: true };
+
+    public bool MayHaveList => Labels?.Egress is not null || !NetworkLists.IsEmpty || IsUnidentified;
+
+    /// <summary>Its outbound traffic needs rules from the first packet on.</summary>
+    public bool NeedsRules => MayHaveList || IsWatched;
+
+    public ConnectionOwner AsOwner => new(Name, Service, string.Join(',', Networks.Select(one => one.Name)), IsWatched);
+}
+
+/// <summary>The labels that concern a container's outbound traffic.</summary>
+public sealed record AccessLabels(EgressList? Egress, bool IsWatched)
+{
+    public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels) => new(
+        labels.TryGetValue(EgressList.Label, out string? text) ? EgressList.Parse(text) : null,
+        WatchLabel.Read(labels) == true);
+}
+
+/// <summary>Reads containers' network namespaces.</summary>
+/// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
+public interface ISandboxReader : IBlockingAdapter
+{
+    /// <returns>Null if there is no such namespace, yet or any more.</returns>
+    SandboxLinks? FindLinks(string sandboxPath);
+
+    /// <returns>The id of the container whose process is in the namespace; null if there is none.</returns>
+    string? FindContainerId(string sandboxPath);
+
+    /// <param name="changed">Called from any thread when one of the host's links has changed; must not block.</param>
+    IDisposable? WatchLinks(Action changed);
+}

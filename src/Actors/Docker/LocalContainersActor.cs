@@ -1,0 +1,291 @@
+using MeshNet.Actors.Gossip;
+using MeshNet.Actors.Health;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Actors.Docker;
+
+/// <summary>
+/// Publishes <see cref="LocalContainers"/>: each container's labels, process and links, from whichever of the join,
+/// Docker's API, the store and the kernel knows them first (ADR 123).
+/// </summary>
+public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
+{
+    /// <summary>Not every change within a container causes an event on the host.</summary>
+    private static readonly TimeSpan s_recheckDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
+
+    private readonly ISandboxReader _sandboxes;
+    private readonly IContainerProcesses _processes;
+    private readonly IActorRef _mesh;
+    private readonly BootLabels _stored;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ProblemReporter _problems = new(Context.System);
+    private readonly TrackedEndpoints _endpoints = new();
+    private readonly HashSet<string> _searches = [];
+    private ContainerTable _listed = ContainerTable.Empty;
+    private LocalContainers _current = LocalContainers.None;
+    private IDisposable? _watch;
+    private bool _hasChanged = true;
+
+    public LocalContainersActor(
+        ISandboxReader sandboxes, IContainerProcesses processes, IDurableStore store, IActorRef mesh)
+    {
+        _sandboxes = sandboxes;
+        _processes = processes;
+        _mesh = mesh;
+        _stored = new(store);
+        Receive<MeshView>(OnView);
+        Receive<ContainerJoining>(OnJoining);
+        Receive<ContainerTable>(OnListed);
+        Receive<EngineEvent>(OnEngineEvent);
+        Receive<KernelChanged>(_ => OnLinkChanged());
+        Receive<Found>(OnFound);
+        Receive<LocalContainersWanted>(_ => PublishSoon());
+        Receive<Pass>(Refresh);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>New links are held meanwhile, so every starting container waits for its link to be found.</summary>
+    private bool IsUrgent => _current.All.Any(one => one.IsStarting && one.NeedsRules);
+
+    public static FeatureActor Feature(ISandboxReader sandboxes, IContainerProcesses processes)
+    {
+        FeatureActor feature = FeatureActor.Of(
+            "containers",
+            (setup, parts) => new LocalContainersActor(sandboxes, processes, setup.Adapters.Store, parts.Mesh));
+        return feature with { IsJoinHook = true };
+    }
+
+    /// <summary>Has an actor sent the current containers, and every change.</summary>
+    public static void Subscribe(IActorContext subscriber)
+    {
+        subscriber.System.EventStream.Subscribe<LocalContainers>(subscriber.Self);
+        subscriber.System.EventStream.Publish(new LocalContainersWanted());
+    }
+
+    protected override void PreStart()
+    {
+        IActorRef self = Self;
+        _watch = _sandboxes.WatchLinks(() => self.Tell(new KernelChanged(), ActorRefs.NoSender));
+        Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<ContainerTable>(Self);
+        Context.System.EventStream.Subscribe<EngineEvent>(Self);
+        Context.System.EventStream.Subscribe<LocalContainersWanted>(Self);
+        Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
+        _mesh.Tell(GetMeshView.Instance);
+    }
+
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _watch?.Dispose();
+        _problems.Clear();
+    }
+
+    private void OnView(MeshView view)
+    {
+        if (_endpoints.Follow(view) || _hasChanged)
+        {
+            PublishSoon();
+        }
+    }
+
+    private void OnJoining(ContainerJoining joining)
+    {
+        _endpoints.Follow(joining.View);
+        foreach (TrackedEndpoint endpoint in joining.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
+        {
+            endpoint.JoinedPath = joining.SandboxPath;
+            endpoint.ProcessId = null;
+            endpoint.Links = null;
+            endpoint.HasExited = false;
+            endpoint.IsStarting = !endpoint.Network.Internal;
+            if (joining.Labels is { } labels)
+            {
+                endpoint.ReadLabels(labels);
+                _stored.Add(endpoint.ContainerId, labels);
+            }
+        }
+
+        _hasChanged = true;
+        Refresh(Pass.Change);
+        Sender.Tell(Acknowledged.Instance);
+    }
+
+    private void OnListed(ContainerTable listed)
+    {
+        _listed = listed;
+        foreach (EngineContainer container in listed.ById.Values)
+        {
+            _stored.Add(container.Id, container.Labels);
+        }
+
+        _stored.KeepOnly(id => listed.MayHave(id) || _endpoints.All.Any(one => one.ContainerId == id));
+        Coalesce(Pass.Change);
+    }
+
+    /// <summary>Another driver's network makes Docker add or remove the gateway link without a join.</summary>
+    private void OnEngineEvent(EngineEvent happened)
+    {
+        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
+            && _current.All.Any(one => one.Id == happened.ContainerId && one.NeedsRules))
+        {
+            Coalesce(happened.Driver == EngineNames.Driver ? Pass.Change : Pass.Resync);
+        }
+    }
+
+    private void OnLinkChanged()
+    {
+        if (IsUrgent)
+        {
+            Coalesce(Pass.Change);
+        }
+
+        RecheckSoon();
+    }
+
+    private void OnFound(Found found)
+    {
+        _searches.Remove(found.ContainerId);
+        if (found.Error is { } error)
+        {
+            _log.Warning("container {0}: its process cannot be found: {1}", found.ContainerId, error);
+        }
+
+        foreach (TrackedEndpoint endpoint in _endpoints.All.Where(one => one.ContainerId == found.ContainerId))
+        {
+            endpoint.ProcessId = found.ProcessId;
+        }
+
+        PublishSoon();
+    }
+
+    private void PublishSoon()
+    {
+        _hasChanged = true;
+        Coalesce(Pass.Change);
+    }
+
+    private void RecheckSoon()
+    {
+        if (!Timers.IsTimerActive(nameof(Pass.Resync)))
+        {
+            Timers.StartSingleTimer(nameof(Pass.Resync), Pass.Resync, s_recheckDelay);
+        }
+    }
+
+    private void Refresh(Pass pass)
+    {
+        if (_endpoints.View is null)
+        {
+            return;
+        }
+
+        FindLabels();
+        bool isUrgent = IsUrgent;
+        foreach (LocalContainer container in _current.All)
+        {
+            bool isDue = pass == Pass.Change
+                ? (container.IsStarting && isUrgent) || (container.NeedsRules && container.Links is null)
+                : container.IsStarting || container.NeedsRules || container.Links is null
+                    || container.Links is { GatewayLink: not null, GatewayAddresses: [] };
+            foreach (TrackedEndpoint endpoint in container.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
+            {
+                FindProcess(endpoint, pass);
+                if (isDue)
+                {
+                    ReadSandbox(endpoint);
+                }
+            }
+        }
+
+        FindLabels();
+        SaveLabels();
+        if (_hasChanged)
+        {
+            _hasChanged = false;
+            Context.System.EventStream.Publish(_current);
+            RecheckSoon();
+        }
+    }
+
+    private void FindLabels()
+    {
+        foreach (TrackedEndpoint endpoint in _endpoints.All.Where(one => one.Labels is null))
+        {
+            string id = endpoint.ContainerId;
+            if ((_listed.ById.GetValueOrDefault(id)?.Labels ?? _stored.Of(id)) is { } labels)
+            {
+                endpoint.ReadLabels(labels);
+                _hasChanged = true;
+            }
+        }
+
+        _current = _hasChanged ? _endpoints.ToContainers(_stored.HasLists) : _current;
+    }
+
+    /// <summary>A search polls, so none begins for a container that Docker is still starting.</summary>
+    private void FindProcess(TrackedEndpoint endpoint, Pass pass)
+    {
+        string id = endpoint.ContainerId;
+        bool isDue = endpoint.ProcessId is { } known
+            ? pass == Pass.Periodic && (known == 0 || !_processes.IsRunning(known))
+            : !endpoint.IsJoining || pass != Pass.Change;
+        if (isDue && !endpoint.HasExited && id.Length > 0 && _searches.Add(id))
+        {
+            Await(
+                _processes.FindAsync(id, CancellationToken.None),
+                process => new Found(id, process, null),
+                failure => new Found(id, 0, failure.Message));
+        }
+    }
+
+    private void ReadSandbox(TrackedEndpoint endpoint)
+    {
+        if (endpoint.SandboxPath is not { } path || endpoint is { HasExited: true, IsStarting: false })
+        {
+            return;
+        }
+
+        (SandboxLinks?, bool, string) before = (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
+        try
+        {
+            endpoint.Links = _sandboxes.FindLinks(path);
+            if (endpoint is { IsAnonymous: true, Links: not null })
+            {
+                endpoint.ContainerId = _sandboxes.FindContainerId(path) ?? "";
+            }
+        }
+        catch (IOException refusal)
+        {
+            // Docker may be changing the links. If this lasts, the features that need them report it.
+            _log.Debug("container {0}: its links cannot be read: {1}", endpoint.Name, refusal.Message);
+        }
+
+        // A list needs only the link, which comes first. Watching needs its address.
+        bool lacksAddress = endpoint is { Labels.IsWatched: true, Links: { GatewayLink: { }, GatewayAddresses: [] } };
+        endpoint.IsStarting &= endpoint.Links is { } links ? !links.HasGateway || lacksAddress : !endpoint.HasExited;
+        _hasChanged |= before != (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
+        if (endpoint.IsStarting)
+        {
+            RecheckSoon();
+        }
+    }
+
+    private void SaveLabels()
+    {
+        try
+        {
+            _stored.Save();
+            _problems.Clear();
+        }
+        catch (StoreException failure)
+        {
+            _problems.Report(EgressProblems.LabelsUnsaved.Raise("", failure.Message));
+        }
+    }
+
+    private sealed record Found(string ContainerId, int ProcessId, string? Error);
+}

@@ -1,0 +1,79 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Actors.Egress;
+
+/// <summary>Which egress list a container has, and what keeps it from holding.</summary>
+public static class ContainerLists
+{
+    /// <summary>Without a label, a connection must be on the list of every network that has one.</summary>
+    public static EgressContainer Describe(LocalContainer container, ExitHosts exits, EgressSite site)
+    {
+        EgressList? label = container.Labels?.Egress;
+        string networks = label is null && !container.NetworkLists.IsEmpty
+            ? string.Join(',', container.NetworkLists.Select(one => one.Network).Distinct())
+            : container.AsOwner.Networks;
+        EgressList list = label ?? container.NetworkLists.Select(one => one.List)
+            .Distinct()
+            .DefaultIfEmpty(EgressList.None)
+            .Aggregate((both, next) => both.Intersect(next));
+        return new(
+            container.Name,
+            networks,
+            container.Endpoints,
+            list,
+            label is null ? $"the option egress of network {networks}" : $"its label {EgressList.Label}",
+            container.Labels is null ? null : [.. list.Rules.SelectMany(exits.RoutesOf), .. site.DnsRoutes],
+            container.Links?.Links ?? [])
+        {
+            Bypass = container.IsUnidentified ? null : FindBypass(container),
+            IsBypassed = container.Links is { HasForeignGateway: true, GatewayLink: null },
+        };
+    }
+
+    public static NetworkRecord? RoutedNetworkOf(LocalContainer container) =>
+        container.Networks.FirstOrDefault(network => network.DriverOptions.IsRouted);
+
+    public static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
+        from host in view.Nodes.Values
+        where host.Revision < ProtocolRevision.PairKeys
+        from network in view.Networks.Values
+        where !network.Closing && EgressContainer.ListOf(network.Record) is not null
+        select EgressProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
+
+    public static IEnumerable<Problem> ProblemsOf(EgressContainer container, ExitHosts exits)
+    {
+        string name = container.Name;
+        if (container.List.Error is { } error)
+        {
+            yield return EgressProblems.Invalid.Raise(name, (name, error, EgressList.Expected));
+        }
+
+        if (container.Bypass is { } bypass)
+        {
+            yield return EgressProblems.NotEnforced.Raise(name, (name, bypass));
+        }
+
+        foreach (Problem problem in container.List.Rules.SelectMany(rule => exits.ProblemsOf(rule, name)))
+        {
+            yield return problem;
+        }
+    }
+
+    /// <returns>How the container's traffic can avoid the gateway bridge's rules; null if it cannot.</returns>
+    public static string? FindBypass(LocalContainer container)
+    {
+        if (container.Links?.Foreign is [string link, ..])
+        {
+            return $"its interface {Printable.Of(link)} is on a Docker network that is not MeshNet's";
+        }
+
+        if (RoutedNetworkOf(container) is { } network)
+        {
+            return $"network {network.Name} is routed, so its gateway leads outside";
+        }
+
+        bool isLost = container is { IsStarting: false, HasExited: false, Id.Length: > 0, Links: null };
+        return isLost ? "its network namespace cannot be found" : null;
+    }
+}

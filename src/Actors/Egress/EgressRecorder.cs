@@ -1,0 +1,69 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Actors.Egress;
+
+/// <summary>Names the kernel's outbound counts, while their links and addresses still have their containers.</summary>
+internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
+{
+    private readonly SortedDictionary<string, RecentLookups> _lookups = new(StringComparer.Ordinal);
+    private LocalContainer[] _counted = [];
+
+    /// <summary>Whether a container is about to lose its link, so that its counts must be taken first.</summary>
+    public bool LosesAny(LocalContainers next) => _counted.Select(LinkOf).Except(next.All.Select(LinkOf)).Any();
+
+    public void Follow(LocalContainers containers)
+    {
+        _counted = [.. containers.All.Where(one => one.NeedsRules && LinkOf(one) != 0)];
+        foreach (string gone in _lookups.Keys.Except(containers.All.Select(one => one.Id)).ToArray())
+        {
+            _lookups.Remove(gone);
+        }
+    }
+
+    public void Note(LocalContainer container, DnsLookup lookup)
+    {
+        _lookups.TryAdd(container.Id, new());
+        _lookups[container.Id].Add(lookup);
+    }
+
+    /// <exception cref="IOException">The kernel cannot be read.</exception>
+    public ImmutableArray<ConnectionRecord> Take(MeshView view, EgressSite site)
+    {
+        ImmutableArray<EgressCount> counts = kernel.TakeCounts(
+            [.. _counted.Select(LinkOf)],
+            [.. _counted.Where(one => one.IsWatched).SelectMany(one => one.Links!.GatewayAddresses)]);
+        Lazy<HostPaths> paths = new(() => new(view));
+        return [.. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, paths))];
+    }
+
+    private static int LinkOf(LocalContainer container) => container.Links?.GatewayLink?.Index ?? 0;
+
+    /// <summary>Every list allows these.</summary>
+    private static bool IsLookup(EgressCount count, EgressSite site) =>
+        count is { Outcome: ConnectionOutcome.Allowed, What: "udp/53" or "tcp/53" }
+            && site.Resolvers.Contains(count.To);
+
+    private static bool IsFrom(LocalContainer container, EgressCount count) => count.Source is { } source
+        ? container.Links!.GatewayAddresses.Contains(source)
+        : LinkOf(container) == count.LinkIndex;
+
+    private ConnectionRecord RecordOf(EgressCount count, MeshView view, Lazy<HostPaths> paths)
+    {
+        if (Array.Find(_counted, one => IsFrom(one, count)) is { } container)
+        {
+            ImmutableArray<string> names = _lookups.GetValueOrDefault(container.Id)?.NamesOf(count.To) ?? [];
+            return Of(container.AsOwner, ConnectionDirection.Outbound) with { Names = names };
+        }
+
+        string host = view.Nodes.Where(one => paths.Value.AddressesOf(one.Key).Source.Equals(count.Source))
+            .Select(one => one.Value.Name)
+            .FirstOrDefault($"{count.Source}");
+        return Of(new(host, host, Networks: "", IsWatched: false), ConnectionDirection.Exit);
+
+        ConnectionRecord Of(ConnectionOwner owner, ConnectionDirection direction) =>
+            new(owner, direction, count.Outcome, $"{count.To}", count.What, count.Packets, time.Now - count.Age);
+    }
+}

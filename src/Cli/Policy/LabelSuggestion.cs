@@ -1,0 +1,101 @@
+using MeshNet.Contracts;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Cli.Policy;
+
+/// <summary>Derives the labels that permit the recorded connections of watched services.</summary>
+public static class LabelSuggestion
+{
+    /// <summary>Services of one name on different networks belong to different applications.</summary>
+    public static SuggestedLabels[] Of(IEnumerable<ContainerAccess> containers) =>
+    [
+        .. containers.Where(one => one.Watched)
+            .GroupBy(one => (one.Service, one.Networks))
+            .Select(same => OfService([.. same]))
+            .OrderBy(one => $"{one.Service} {one.Networks}", StringComparer.Ordinal),
+    ];
+
+    private static SuggestedLabels OfService(ContainerAccess[] replicas)
+    {
+        ConnectionRow[] all = [.. replicas.SelectMany(one => one.Connections)];
+        ConnectionRow[] allowed = [.. all.Where(row => row.Allowed)];
+        EgressList[] lists = [.. replicas.Select(one => one.Egress).OfType<string>().Select(EgressList.Parse)];
+        string allow = Entries(allowed.Where(row => row.Inbound), SendersOf);
+        string egress = Entries(allowed.Where(row => !row.Inbound), row => DestinationsOf(row, lists));
+        IEnumerable<string?> notes =
+        [
+            .. replicas.Where(one => one.Incomplete).Select(one => $"{one.Container} has more peers than are recorded"),
+            .. replicas.Where(one => one.Bypass is not null)
+                .Select(one => $"some connections of {one.Container} are not seen, because {one.Bypass}"),
+            List("refused, and left out", all.Where(row => !row.Allowed)),
+            List("left out, as no rule names the sender", allowed.Where(row => row.Inbound && !SendersOf(row).Any())),
+            List("only an entry for all ports allows", allowed.Where(row => PortRange.ParseLabel(row.What) is null)),
+            AllowLabel.Read(allow).Problem is { } problem ? $"meshnet.allow {problem}" : null,
+            EgressList.Parse(egress).Error is { } error ? $"shorten {EgressList.Label} with wildcards: {error}" : null,
+        ];
+        string list = egress.Length > 0 ? egress : $"{EgressList.None}";
+        return new(replicas[0].Service, replicas[0].Networks, allow, list, [.. notes.OfType<string>()]);
+    }
+
+    /// <summary>An alias can be any text. One with a comma or a blank would add rules of its own.</summary>
+    private static IEnumerable<string> SendersOf(ConnectionRow row) =>
+        from name in row.Names
+        where name.Length > 0 && !name.Any(one => one == ',' || char.IsWhiteSpace(one))
+        select $"from:{name}";
+
+    /// <summary>A name can neither open a private address nor have an exit host, so those keep their form.</summary>
+    private static IEnumerable<string> DestinationsOf(ConnectionRow row, EgressList[] lists)
+    {
+        if (AddressText.Address(row.Peer) is not { } address)
+        {
+            return [];
+        }
+
+        PortRange? port = PortRange.ParseLabel(row.What);
+        EgressRule? rule = lists.SelectMany(list => list.Rules)
+            .Where(one => one.Ports is not { } ports || (port is { } used && ports.Contains(used)))
+            .FirstOrDefault(one => one.Covers(address, []));
+        if (rule is { Exits.Length: > 0 })
+        {
+            return [$"{rule with { Ports = null }}"];
+        }
+
+        return row.Names.Where(name => DomainPattern.IsName(name) && EgressRule.IsPublic(address, []))
+            .DefaultIfEmpty($"{address}");
+    }
+
+    private static string Entries(IEnumerable<ConnectionRow> rows, Func<ConnectionRow, IEnumerable<string>> peersOf)
+    {
+        IEnumerable<string> entries =
+            from row in rows
+            from peer in peersOf(row)
+            group PortRange.ParseLabel(row.What) by peer into ports
+            select ports.Contains(null) ? ports.Key : $"{ports.Key} {Ranges(ports.OfType<PortRange>())}";
+        return string.Join(", ", entries.Order(StringComparer.Ordinal));
+    }
+
+    private static string Ranges(IEnumerable<PortRange> ports)
+    {
+        List<PortRange> ranges = [];
+        foreach (PortRange port in ports.Distinct().OrderBy(one => (one.Protocol, one.First)))
+        {
+            if (ranges is [.., PortRange last] && last.Protocol == port.Protocol && last.Last + 1 == port.First)
+            {
+                ranges[^1] = last with { Last = port.Last };
+            }
+            else
+            {
+                ranges.Add(port);
+            }
+        }
+
+        return string.Join(' ', ranges.Select(range => $"{range.Protocol}/{range.Numbers}"));
+    }
+
+    private static string? List(string title, IEnumerable<ConnectionRow> rows)
+    {
+        IEnumerable<string> texts =
+            rows.Select(row => $"{row.What} {(row.Inbound ? "from" : "to")} {row.Names.FirstOrDefault(row.Peer)}");
+        return texts.Distinct().ToArray() is [_, ..] some ? $"{title}: {Printable.List(some)}" : null;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using MeshNet.Actors.Docker;
+using MeshNet.Docker.Engine;
+using MeshNet.Linux.Egress;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Host;
+using MeshNet.Linux.Interop;
+using MeshNet.Linux.Monitoring;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Features.Docker;
+
+internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
+{
+    public SandboxLinks? FindLinks(string sandboxPath)
+    {
+        using NetworkNamespace? sandbox = Open(sandboxPath);
+        return sandbox is null || sandbox.Inode == host.Namespace.Inode
+            ? null
+            : EgressLinks.Read(host.Netlink, sandbox);
+    }
+
+    public string? FindContainerId(string sandboxPath)
+    {
+        using NetworkNamespace? sandbox = Open(sandboxPath);
+        if (sandbox is null)
+        {
+            return null;
+        }
+
+        // Once other containers share the namespace, only Docker knows whose it is.
+        IEnumerable<string> ids = Directory.GetDirectories("/proc")
+            .Where(process => Path.GetFileName(process).All(char.IsAsciiDigit))
+            .Select(process => ReadContainerId(process, $"net:[{sandbox.Inode}]"))
+            .OfType<string>();
+        return ids.Distinct().ToArray() is [string only] ? only : null;
+    }
+
+    public IDisposable WatchLinks(Action changed)
+    {
+        NetworkMonitor monitor = NetworkMonitor.Open(host.Namespace);
+        ListenAsync(monitor, changed).ObserveLoop("the monitor of containers' links");
+        return monitor;
+    }
+
+    private static async Task ListenAsync(NetworkMonitor monitor, Action changed)
+    {
+        try
+        {
+            await foreach (NetworkEvent _ in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            {
+                changed();
+            }
+        }
+        catch (IOException)
+        {
+            // The socket failed; the rechecks find any further changes.
+            changed();
+        }
+    }
+
+    /// <summary>Where the engine itself runs in a container, a cgroup's path has that one's id first.</summary>
+    private static string? ReadContainerId(string process, string network)
+    {
+        try
+        {
+            return new FileInfo($"{process}/ns/net").LinkTarget == network
+                ? IdsInCgroups(process).Except(IdsInCgroups("/proc/self")).FirstOrDefault()
+                : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended, or is none of the engine's.
+            return null;
+        }
+    }
+
+    private static IEnumerable<string> IdsInCgroups(string process) =>
+        ContainerId().Matches(File.ReadAllText($"{process}/cgroup")).Select(match => match.Value);
+
+    [GeneratedRegex("[0-9a-f]{64}")]
+    private static partial Regex ContainerId();
+
+    private static NetworkNamespace? Open(string path) =>
+        TryOpen(path) ?? EngineMounts.OfThisHost.Translate(path).Select(TryOpen).FirstOrDefault(one => one is not null);
+
+    private static NetworkNamespace? TryOpen(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? NetworkNamespace.Open(path) : null;
+        }
+        catch (SystemCallException)
+        {
+            // Docker has not mounted the namespace yet, or the process has ended. If that lasts, a problem says so.
+            return null;
+        }
+    }
+}

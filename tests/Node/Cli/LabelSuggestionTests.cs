@@ -1,0 +1,63 @@
+using MeshNet.Cli.Policy;
+using MeshNet.Contracts;
+
+namespace MeshNet.Node.Tests.Cli;
+
+public sealed class LabelSuggestionTests
+{
+    [Fact]
+    public void Replicas_are_merged_by_service_and_name_and_refusals_stay_refused()
+    {
+        SuggestedLabels labels = Assert.Single(LabelSuggestion.Of(
+        [
+            Web(From("proxy", "tcp/80"), To("203.0.113.1", "tcp/443", "a.example"), To("10.0.0.1", "tcp/22", "a.lan")),
+            Web(From("proxy", "tcp/81"), From("probe", "ping"), From("other", "tcp/22") with { Allowed = false }),
+        ]));
+
+        Assert.Equal("from:probe, from:proxy tcp/80-81", labels.Allow);
+        Assert.Equal("10.0.0.1 tcp/22, a.example tcp/443", labels.Egress);
+        Assert.Contains("refused, and left out: tcp/22 from other", labels.Notes);
+    }
+
+    [Fact]
+    public void Traffic_keeps_its_exit_host()
+    {
+        ContainerAccess mail = Web(To("203.0.113.1", "tcp/25", "mx.example")) with { Egress = "internet@edge" };
+
+        Assert.Equal("internet@edge tcp/25", LabelSuggestion.Of([mail])[0].Egress);
+    }
+
+    [Fact]
+    public void Names_add_no_rule_and_no_yaml()
+    {
+        ContainerAccess odd =
+            Web(From("a,22", "tcp/80"), From("it's$X", "tcp/80"), To("203.0.113.1", "tcp/1", "*.a.bc"));
+        using StringWriter output = new();
+
+        SuggestCommand.Print(output, LabelSuggestion.Of([odd, Web() with { Networks = "x\ny: z" }]));
+
+        Assert.Equal("""
+            services:
+              'web':  # on shop
+                # left out, as no rule names the sender: tcp/80 from a,22
+                labels:
+                  meshnet.allow: 'from:it''s$$X tcp/80'
+                  meshnet.egress: '203.0.113.1 tcp/1'
+            ---
+            services:
+              'web':  # on x\u000ay: z
+                labels:
+                  meshnet.allow: ''
+                  meshnet.egress: 'none'
+
+            """, $"{output}");
+    }
+
+    private static ContainerAccess Web(params ImmutableArray<ConnectionRow> rows) =>
+        new("host", "web-1", "web", "shop", Watched: true, rows);
+
+    private static ConnectionRow From(string service, string what) => new(true, "x", [service], what, true, 1, default);
+
+    private static ConnectionRow To(string address, string what, string name) =>
+        new(false, address, [name], what, true, 1, default);
+}
