@@ -47,16 +47,22 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
     private static MeshIngressRow Merge(IngressRow port, List<(string Host, IngressRow[]? Ports)> hosts)
     {
         ILookup<string, string> byError = hosts.OrderBy(host => host.Host, StringComparer.Ordinal).ToLookup(host => ErrorOf(host.Ports), host => host.Host);
+
+        // A port that some hosts close on purpose has failed there only if it works nowhere.
+        bool isOpen = byError.Contains("");
         return new(
             port.Port,
             port.Service,
             port.Containers,
             byError[""].Count(),
-            [.. byError.Where(same => same.Key.Length > 0).Select(same => new IngressFailure(same.Key, [.. same]))])
+            [.. byError.Where(same => IsFailure(same.Key)).Select(same => new IngressFailure(same.Key, [.. same]))])
         {
             Unverified = hosts.SelectMany(host => host.Ports ?? [])
                 .FirstOrDefault(row => row.Port == port.Port && row.Unverified is not null)?.Unverified,
         };
+
+        bool IsFailure(string error) =>
+            error.Length > 0 && !(isOpen && error.StartsWith(IngressRows.Closed, StringComparison.Ordinal));
 
         string ErrorOf(IngressRow[]? theirs) => theirs is null
             ? "cannot be checked, because the host is unreachable"

@@ -9,6 +9,9 @@ namespace MeshNet.Features.Ingress;
 /// <summary>Builds the CLI's rows for service ports.</summary>
 public static class IngressRows
 {
+    /// <summary>How the error begins on a host that a label or a setting leaves out.</summary>
+    public const string Closed = "is closed: ";
+
     public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view, ImmutableArray<Problem> problems) => status.Ports.Select(port => new IngressRow(
         port.Service.Place,
         port.Service.Name,
@@ -23,7 +26,7 @@ public static class IngressRows
     {
         return port switch
         {
-            { Route.Exclusion: { } exclusion } => $"is closed: {exclusion}",
+            { Route.Exclusion: { } exclusion } => Closed + exclusion,
             { Error.Length: > 0 } => port.Error,
             { RulesError: { } error } => $"lacks its firewall rules: {error}",
             { Route.Targets.IsEmpty: true } => "has no reachable container",
