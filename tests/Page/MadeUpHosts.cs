@@ -102,6 +102,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         ["policy"] => Json(
             [new("demo", "web-1", [], DryRun: false, mesh.IsHealthy ? [] : [new(MadeUpMesh.HostileName, "ping", 3), new("cron-7", "tcp/5432", 1200)])],
             ModelJson.Default.PolicyRowArray),
+        ["connections"] => Json(MadeUpConnections.Of(mesh, host), ModelJson.Default.ContainerAccessArray),
         ["paths"] => Json([.. mesh.Members.Where(member => member != host).Select(member => WaysOf(host, member))], ModelJson.Default.PathRowArray),
         ["trace", var own, var peer, "half"] => Json(HalfOf(own, peer), ModelJson.Default.TraceHalf),
         _ => throw new InvalidOperationException($"nobody told the made-up hosts what to answer to {string.Join('/', path)}"),

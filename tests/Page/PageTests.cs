@@ -200,6 +200,26 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     [BrowserFact]
+    public async Task The_map_shows_watched_services_and_a_container_shows_its_rules_and_refusals()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+        await Expect(page.Locator("#map .allowed")).ToHaveCountAsync(4);
+        await Expect(page.Locator("#map .refused")).ToHaveCountAsync(2);
+        await Expect(page.Locator("#map")).ToContainTextAsync(MadeUpMesh.HostileName);
+        await Expect(page.Locator("#map-note")).ToContainTextAsync("No answer from docker-node2.");
+
+        await page.Locator("#map [title=db]").PressAsync("Enter");
+        await Expect(page.Locator("#map path")).ToHaveCountAsync(2);
+        await Expect(page.Locator("#map-list tr")).ToContainTextAsync(["12 packets refused", "12 connections allowed"]);
+
+        await page.Locator("#container-list").GetByText("web-1", new() { Exact = true }).PressAsync("Enter");
+        await Expect(page.Locator("#trace dd"))
+            .ToContainTextAsync(["from:proxy", "api.example.com", "edge", "06/2026"]);
+        await Expect(page.Locator("#trace")).ToContainTextAsync($"tcp/443 to {MadeUpMesh.HostileName}, 3 packets");
+        await Expect(page.Locator("img")).ToHaveCountAsync(0);
+    }
+
+    [BrowserFact]
     public async Task A_name_is_never_taken_for_markup()
     {
         IPage page = await browser.OpenAsync(_mesh);

@@ -1,5 +1,6 @@
 // Asks what is known of the mesh, and hands it to the parts of the page.
 
+import { showConnections } from './access.js';
 import { countContainers } from './attachments.js';
 import { showClients } from './clients.js';
 import { Containers } from './containers.js';
@@ -55,7 +56,7 @@ async function refresh() {
   byId('place').textContent = isInMesh ? `seen from ${status.Node}` : '';
   canAsk = Boolean(status.Admin);
   listen(canAsk, refreshSoon);
-  const access = showAccess(canAsk);
+  const access = Promise.all([showAccess(canAsk), showConnections(canAsk)]);
   const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
   told = problems;
   const [byHost, byNetwork] = ['Node', 'Network'].map(field => Map.groupBy(endpoints, endpoint => endpoint[field]));

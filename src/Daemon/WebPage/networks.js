@@ -75,8 +75,8 @@ const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Wor
   broken: Failures.length > 0 ? 2 : -1,
 }));
 
-const refusals = new Rows(byId('refusal-list'), ({ From, To, What, Packets, DryRun, Network, Host }) => ({
-  cells: [From, To, What, `${number(Packets)}${DryRun ? ' (dry run: delivered)' : ''}`, Network, Host],
+const refusals = new Rows(byId('refusal-list'), ({ From, To, Name, What, Packets, DryRun, Network, Host }) => ({
+  cells: [From, Name ? `${Name} (${To})` : To, What, `${number(Packets)}${DryRun ? ' (dry run: delivered)' : ''}`, Network, Host],
 }));
 
 /** @param canAsk whether hosts may ask each other */

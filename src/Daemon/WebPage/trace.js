@@ -1,6 +1,7 @@
 // Two containers, and what is on the way between them.
 
-import { keyOf, onSharedNetwork } from './attachments.js';
+import { describeAccess } from './access.js';
+import { isContainer, keyOf, onSharedNetwork } from './attachments.js';
 import { command } from './command.js';
 import { ask } from './daemon.js';
 import { byId, element } from './dom.js';
@@ -37,7 +38,7 @@ export class Trace {
     if (to) {
       this.#follow(...onSharedNetwork(from, to));
     } else {
-      this.#show(element('p', {}, 'From ', element('strong', {}, from[0].Name), ` on ${from[0].Node}: choose the container to reach.`));
+      this.#show(element('p', {}, 'From ', element('strong', {}, from[0].Name), ` on ${from[0].Node}: choose the container to reach.`), isContainer(from[0]) ? describeAccess(from) : '');
     }
   }
 
