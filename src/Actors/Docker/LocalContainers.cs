@@ -67,7 +67,7 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched)
 public interface ISandboxReader : IBlockingAdapter
 {
     /// <returns>Null if there is no such namespace, yet or any more.</returns>
-    SandboxLinks? FindLinks(string sandboxPath);
+    SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints);
 
     /// <returns>The id of the container whose process is in the namespace; null if there is none.</returns>
     string? FindContainerId(string sandboxPath);

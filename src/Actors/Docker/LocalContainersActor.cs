@@ -126,13 +126,14 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Coalesce(Pass.Change);
     }
 
-    /// <summary>Another driver's network makes Docker add or remove the gateway link without a join.</summary>
+    /// <summary>When a container leaves a network, or joins another driver's, Docker may change its gateway link.</summary>
     private void OnEngineEvent(EngineEvent happened)
     {
         if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
             && _current.All.Any(one => one.Id == happened.ContainerId && one.NeedsRules))
         {
-            Coalesce(happened.Driver == EngineNames.Driver ? Pass.Change : Pass.Resync);
+            bool isJoin = happened is { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver };
+            Coalesce(isJoin ? Pass.Change : Pass.Resync);
         }
     }
 
@@ -196,7 +197,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
                 FindProcess(endpoint, pass);
                 if (isDue)
                 {
-                    ReadSandbox(endpoint);
+                    ReadSandbox(endpoint, container);
                 }
             }
         }
@@ -242,7 +243,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         }
     }
 
-    private void ReadSandbox(TrackedEndpoint endpoint)
+    private void ReadSandbox(TrackedEndpoint endpoint, LocalContainer container)
     {
         if (endpoint.SandboxPath is not { } path || endpoint is { HasExited: true, IsStarting: false })
         {
@@ -252,7 +253,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         (SandboxLinks?, bool, string) before = (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
         try
         {
-            endpoint.Links = _sandboxes.FindLinks(path);
+            endpoint.Links = _sandboxes.FindLinks(path, container.Endpoints);
             if (endpoint is { IsAnonymous: true, Links: not null })
             {
                 endpoint.ContainerId = _sandboxes.FindContainerId(path) ?? "";

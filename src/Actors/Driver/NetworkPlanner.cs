@@ -51,6 +51,7 @@ public sealed class NetworkPlanner
             KeepsUnknown = view.KeepsUnknown,
             AllowsSpoofing = options.AllowsSpoofing,
             IsDirect = options.IsDirect,
+            HasNatGateway = network.Record.HasNatGateway,
             IsRouted = options.IsRouted,
             IsEncrypted = network.IsEncrypted,
             Direct = options.IsDirect && readSegment is not null ? DirectMode.Of(self, byTunnel[false], byTunnel[true], readSegment) : null,

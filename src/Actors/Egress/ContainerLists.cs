@@ -27,7 +27,7 @@ public static class ContainerLists
             container.Links?.Links ?? [])
         {
             Bypass = container.IsUnidentified ? null : FindBypass(container),
-            IsBypassed = container.Links is { HasForeignGateway: true, GatewayLink: null },
+            IsBypassed = container.Links is { HasForeignGateway: true },
         };
     }
 

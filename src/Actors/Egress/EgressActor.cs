@@ -278,11 +278,15 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             return false;
         }
 
-        if (container?.Links?.GatewayLink is { } link)
+        if (container?.Links is { GatewayLink: not null } links)
         {
             _recorder.Note(container, resolved.Lookup);
             KernelResult result = new();
-            result.Try(KernelObject.Entry, "domain names", () => _kernel.Learn(link.Index, resolved.Lookup));
+            foreach (ContainerLink link in links.Links.Where(link => !link.IsIngress))
+            {
+                result.Try(KernelObject.Entry, "domain names", () => _kernel.Learn(link.Index, resolved.Lookup));
+            }
+
             Record(result);
         }
 

@@ -37,12 +37,37 @@ internal sealed class GatewayLeases
     /// </summary>
     public ConnectGatewayBridge OfContainer(ConnectGatewayBridge request, ulong sandbox)
     {
-        GatewayLease? former = All.Values.FirstOrDefault(lease => lease.Namespace == sandbox && lease.ContainerId == request.ContainerId);
+        GatewayLease? former = All.Values.FirstOrDefault(lease =>
+            !lease.IsOfEndpoint && lease.Namespace == sandbox && lease.ContainerId == request.ContainerId);
         return former is null || All.ContainsKey(request.Endpoint) ? request : request with
         {
             Endpoint = former.Endpoint,
             Ports = [.. former.Ports, .. request.Ports.Where(wanted => !former.Ports.Any(settled => IsSettledFor(settled, wanted)))],
         };
+    }
+
+    /// <summary>The ports of a request that its container does not publish through a single-interface network.</summary>
+    public ImmutableArray<PublishedPort> Unpublished(ConnectGatewayBridge request)
+    {
+        PublishedPort[] published =
+        [
+            .. All.Values.Where(lease => lease.IsOfEndpoint && lease.ContainerId == request.ContainerId)
+                .SelectMany(lease => lease.Ports),
+        ];
+        return request.Ports.RemoveAll(wanted => published.Any(port => IsSettledFor(port, wanted)));
+    }
+
+    /// <summary>Takes the request's ports from its container's other leases, since Docker has chosen this one.</summary>
+    public void Withdraw(ConnectGatewayBridge request)
+    {
+        IEnumerable<GatewayLease> others = All.Values.Where(lease =>
+            lease.Endpoint != request.Endpoint && lease.ContainerId == request.ContainerId && lease.ContainerId != "");
+        foreach (GatewayLease other in others)
+        {
+            ImmutableArray<PublishedPort> kept =
+                other.Ports.RemoveAll(port => request.Ports.Any(wanted => IsSettledFor(port, wanted)));
+            All = All.SetItem(other.Endpoint, other with { Ports = kept });
+        }
     }
 
     /// <summary>Adds a container; idempotent. One that restarted under the same endpoint keeps its address.</summary>
@@ -78,6 +103,9 @@ internal sealed class GatewayLeases
         All = All.SetItem(request.Endpoint, new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports)
         {
             IsBeside = isBeside,
+
+            // A container that an earlier version connected keeps its interface.
+            Nat = former?.Namespace == sandbox ? former.Nat : request.Nat,
             FirstInterface = request.FirstInterface,
             Users = former?.Namespace == sandbox ? former.Users : [request.Endpoint],
         });
@@ -88,7 +116,9 @@ internal sealed class GatewayLeases
         settled.Length == wanted.Length && settled.Zip(wanted).All(pair => IsSettledFor(pair.First, pair.Second));
 
     private static bool IsSettledFor(PublishedPort settled, PublishedPort wanted) =>
-        settled == (wanted.HostPort == 0 ? wanted with { HostPort = settled.HostPort } : wanted);
+        GatewayPorts.LeavesChoice(wanted)
+            ? settled == wanted with { HostPort = settled.HostPort, LastHostPort = 0 }
+            : settled == wanted;
 }
 
 /// <summary>Allocates gateway bridge addresses round-robin, so that a released address is reused as late as possible.</summary>

@@ -25,7 +25,7 @@ internal static class GatewayPorts
                 return null;
             }
 
-            PublishedPort? found = port.HostPort != 0 ? port : ChooseHostPort(port, others, settled, hostError);
+            PublishedPort? found = !LeavesChoice(port) ? port : ChooseHostPort(port, others, settled, hostError);
             if (found is null)
             {
                 refusal = $"no free host port is left for {port.ContainerPort}/{port.Protocol}";
@@ -39,6 +39,8 @@ internal static class GatewayPorts
         return [.. settled];
     }
 
+    public static bool LeavesChoice(PublishedPort port) => port.HostPort == 0 || port.LastHostPort != 0;
+
     private static string? Error(
         PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostError)
     {
@@ -47,7 +49,7 @@ internal static class GatewayPorts
             return $"cannot publish {port.ContainerPort}/{port.Protocol}: the protocol must be tcp, udp or sctp";
         }
 
-        if (port.HostPort == 0)
+        if (LeavesChoice(port))
         {
             return null;
         }
@@ -64,9 +66,10 @@ internal static class GatewayPorts
     private static PublishedPort? ChooseHostPort(
         PublishedPort port, IReadOnlyCollection<GatewayLease> others, List<PublishedPort> own, Func<PublishedPort, string?> hostError)
     {
-        for (int candidate = DynamicMin; candidate <= ushort.MaxValue; candidate++)
+        (int first, int last) = port.HostPort == 0 ? (DynamicMin, ushort.MaxValue) : (port.HostPort, port.LastHostPort);
+        for (int candidate = first; candidate <= last; candidate++)
         {
-            PublishedPort choice = port with { HostPort = (ushort)candidate };
+            PublishedPort choice = port with { HostPort = (ushort)candidate, LastHostPort = 0 };
             if (!others.Any(lease => lease.Ports.Any(taken => Collides(taken, choice)))
                 && !own.Exists(taken => Collides(taken, choice))
                 && hostError(choice) is null)

@@ -13,6 +13,9 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private const string SubnetKey = "meshnet.egress.meshnet-gwbridge-subnet";
     private const string Ipv6SubnetKey = "meshnet.egress.meshnet-gwbridge-ipv6-subnet";
 
+    private static readonly Ipv6Subnet s_automaticIpv6 =
+        new(Ipv6Subnet.ToUnit(ReservedRange.GatewayIpv6.BaseAddress), (byte)ReservedRange.GatewayIpv6.PrefixLength);
+
     private readonly IEngineGateway _engine;
     private readonly IGatewayKernel _kernel;
     private readonly GatewaySettings _settings;
@@ -23,6 +26,9 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
     private GatewayPools _pools;
+
+    /// <summary>An older view may lack the endpoint of the newest lease.</summary>
+    private ulong _revision;
 
     public OwnGatewayActor(IEngineGateway engine, IGatewayKernel kernel, GatewaySettings settings, IHostFirewall? firewall)
         : base(settings.Reconciler, mesh: null)
@@ -35,6 +41,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             listed.Then();
         });
         Receive<ConnectGatewayBridge>(Connect);
+        Receive<PublishPorts>(Publish);
         Receive<ReserveOwnGateway>(Reserve);
         Receive<DisconnectGatewayBridge>(Disconnect);
         Receive<Lingered>(_ => OnLingered());
@@ -56,9 +63,20 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Self.Tell(Pass.Resync);
     }
 
-    protected override bool IsAffected(MeshView former, MeshView view) => false;
+    protected override bool IsAffected(MeshView former, MeshView view) =>
+        !OutdatedHosts(former).SequenceEqual(OutdatedHosts(view));
 
-    protected override GatewayPlan? Desire() => _subnet is { } subnet ? new(subnet, _leases.All) { Ipv6 = _settings.OwnIpv6Subnet } : null;
+    protected override IEnumerable<Problem> Problems() => View is { } view ? OutdatedHosts(view) : [];
+
+    protected override GatewayPlan? Desire()
+    {
+        bool needsIpv6 = _leases.All.Values.Any(lease => lease.Nat?.Ipv6Address is not null);
+        return _subnet is not { } subnet ? null : new(subnet, _leases.All)
+        {
+            Ipv6 = _settings.OwnIpv6Subnet ?? (needsIpv6 ? s_automaticIpv6 : null),
+            IsIpv6Automatic = _settings.OwnIpv6Subnet is null,
+        };
+    }
 
     protected override KernelResult Apply(GatewayPlan desired) => _kernel.Reconcile(desired);
 
@@ -71,11 +89,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     /// <summary>First drops the leases of containers that have ended, so that removing their rules is not taken for a repair.</summary>
     protected override void OnDue(Pass pass)
     {
-        foreach (GatewayLease ended in _leases.All.Values.Where(lease => _kernel.NamespaceOf(lease.ProcessId) != lease.Namespace))
-        {
-            _leases.Remove(ended.Endpoint);
-        }
-
+        Drop(HasEnded);
         Reconcile(pass);
     }
 
@@ -89,10 +103,64 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Context.Parent.Tell(new GatewayStatus(_subnet, [.. _leases.All.Values]));
     }
 
+    private static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
+        from host in view.Nodes.Values
+        where host.Revision < ProtocolRevision.SingleInterface
+        from network in view.Networks.Values
+        where network.Record.HasNatGateway && !network.Closing
+        select GatewayProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
+
+    private bool HasEnded(GatewayLease lease)
+    {
+        if (!lease.IsOfEndpoint)
+        {
+            return _kernel.NamespaceOf(lease.ProcessId) != lease.Namespace;
+        }
+
+        return View is { KeepsUnknown: false } view
+            && view.Revision >= _revision
+            && view.Networks.GetValueOrDefault(lease.Nat!.Network)?.Endpoints.ContainsKey(lease.Endpoint) != true;
+    }
+
+    private void Drop(Func<GatewayLease, bool> isOver)
+    {
+        foreach (GatewayLease ended in _leases.All.Values.Where(isOver))
+        {
+            _leases.Remove(ended.Endpoint);
+        }
+    }
+
+    private void Publish(PublishPorts ports)
+    {
+        if (_leases.All.GetValueOrDefault(ports.Endpoint) is not { IsOfEndpoint: true } lease)
+        {
+            Sender.Tell(Acknowledged.Instance);
+            return;
+        }
+
+        // The ports of a container that ended while the daemon was down must be free for its successor.
+        ConnectGatewayBridge request = new(lease.Endpoint, lease.ContainerId, 0, ports.Ports) { Nat = lease.Nat };
+        Drop(other => other.IsOfEndpoint && other != lease && HasEnded(other));
+        _leases.Withdraw(request);
+        Reconcile(Pass.Change);
+        Answer(request, isBeside: false, Sender);
+    }
+
     private void Connect(ConnectGatewayBridge request)
     {
         uint? gateway = _subnet is { } existing ? existing.Start + 1 : null;
-        bool isBeside = _kernel.HasDefaultRoute(request.ProcessId, except: gateway);
+        if (request.Nat is { } nat)
+        {
+            // An address has one holder, so a lease with the same one has outlived its container.
+            Drop(other => other.Endpoint != request.Endpoint
+                && other.Nat?.Network == nat.Network
+                && other.Nat.Addresses == nat.Addresses);
+            gateway = nat.Ipv4Address is { } inside ? Ipv4.ToUnit(inside.Gateway) : null;
+            _revision = Math.Max(_revision, request.Revision);
+        }
+
+        request = request with { Ports = _leases.Unpublished(request) };
+        bool isBeside = request.ProcessId != 0 && _kernel.HasDefaultRoute(request.ProcessId, except: gateway);
         if (isBeside && request.Ports.IsEmpty)
         {
             Sender.Tell(Acknowledged.Instance);
@@ -145,12 +213,14 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
     private string? Lease(ConnectGatewayBridge request, bool isBeside)
     {
-        if (_kernel.NamespaceOf(request.ProcessId) is not { } sandbox)
+        bool isOfEndpoint = request is { Nat: not null, ProcessId: 0 };
+        if ((isOfEndpoint ? 0 : _kernel.NamespaceOf(request.ProcessId)) is not { } sandbox)
         {
             return $"the container's process {request.ProcessId} is gone";
         }
 
-        if (_settings.OwnIpv6Subnet is null && request.Ports.FirstOrDefault(port => port.HostAddress is { AddressFamily: AddressFamily.InterNetworkV6 }) is { } port)
+        bool takesIpv6 = _settings.OwnIpv6Subnet is not null || isOfEndpoint || request.Nat?.Ipv6Address is not null;
+        if (!takesIpv6 && request.Ports.FirstOrDefault(port => port.HostAddress is { AddressFamily: AddressFamily.InterNetworkV6 }) is { } port)
         {
             return $"cannot publish on {port.HostAddress}, because {GatewayLinks.FullName} carries only IPv4: publish on an IPv4 address, or set {Ipv6SubnetKey}";
         }
@@ -175,8 +245,9 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     /// <summary>Programs a new lease into the kernel, and rolls it back on failure.</summary>
     private string? ApplyOrRollBack(EndpointId endpoint)
     {
+        string?[] keys = [GatewayLinks.NameOf(endpoint), _leases.All[endpoint].Nat?.Network.ToString()];
         string[] messages = [.. Reconcile(Pass.Change).Faults
-            .Where(fault => fault.Object == KernelObject.Bridge || fault.Key == GatewayLinks.NameOf(endpoint))
+            .Where(fault => fault.Object == KernelObject.Bridge || keys.Contains(fault.Key))
             .Select(fault => fault.Message)];
         if (messages.Length == 0)
         {

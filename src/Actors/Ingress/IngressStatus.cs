@@ -127,7 +127,7 @@ public static class IngressProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         Help = "The second port in `meshnet.ingress=HOSTPORT:PORT` must be one on which the server listens, at "
-            + "0.0.0.0.",
+            + "0.0.0.0. A server that listens at its hostname needs a network with `single-interface=true`.",
     };
 
     public static readonly ProblemType<(string port, string container, string reason)> NoListener = new(

@@ -100,8 +100,12 @@ internal sealed class LocalBackends(IIngressKernel kernel)
         Backend known = _byId[container];
         ImmutableArray<IngressPort> ports = [.. known.Members.Select(member => member.Port)];
         string cause = lookupError.Length > 0 ? $": {lookupError}" : "";
+        IEnumerable<EndpointId> endpoints = view.Networks.Values.Where(network => network.Record.HasNatGateway)
+            .SelectMany(network => network.Endpoints.Values)
+            .Where(endpoint => endpoint.Record.ContainerId == container)
+            .Select(endpoint => endpoint.Id);
         IngressLocation place = known.Process != 0
-            ? kernel.Attach(new(container, known.Process, ports, MtuMax(view)))
+            ? kernel.Attach(new(container, known.Process, ports, MtuMax(view)) { Endpoints = [.. endpoints] })
             : new(null, $"has no process that can be found{cause}");
         known.Failures = place.Address is null ? known.Failures + 1 : 0;
 

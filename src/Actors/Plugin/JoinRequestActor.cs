@@ -69,10 +69,17 @@ internal sealed class JoinRequestActor(
         Announce,
         otherwise);
 
-    private void Announce(EndpointBound created) => AskJoinHooks(
+    private void Announce(EndpointBound created) => Announce(created, () => Prepare(created));
+
+    private void Announce(EndpointBound created, Action then) => AskJoinHooks(
         mesh,
-        view => new(view, [created.Endpoint], join.SandboxPath, _container.Labels, _options.OwnGateway),
-        () => Prepare(created));
+        view => new(
+            view,
+            [created.Endpoint],
+            join.SandboxPath,
+            _container.Labels,
+            _options.OwnGateway || NatEndpoint.Of(view, created) is not null),
+        then);
 
     /// <summary>
     /// The name may belong to a stale local endpoint, whose container stopped while the plugin was down. Docker lists all of its endpoints, so an unlisted one is deleted
@@ -125,7 +132,11 @@ internal sealed class JoinRequestActor(
             mesh.Driver, new PrepareLink(created.Network, new(created.Endpoint, created.Address, created.Mac)), prepared =>
             {
                 IPAddress? gateway = _options.HasIpv6Egress ? null : prepared.Ipv6Gateway;
-                if (prepared.HasMulticast || gateway is not null)
+                if (prepared.HasNatGateway)
+                {
+                    Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ConnectGateway(view, created, prepared));
+                }
+                else if (prepared.HasMulticast || gateway is not null)
                 {
                     Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => Answer(
                         created,
@@ -138,6 +149,24 @@ internal sealed class JoinRequestActor(
                     Answer(created, prepared, routesMulticast: false, gateway: null);
                 }
             });
+
+    /// <summary>The hooks are asked again, so that the new link has its egress list before the container runs.</summary>
+    private void ConnectGateway(MeshView view, EndpointBound created, LinkReady prepared)
+    {
+        SandboxJoined joined = new(prepared.InterfaceName, OwnGateway: false)
+        {
+            RoutesMulticast = prepared.HasMulticast && IsFirst(view, created.Network, one => one.DriverOptions.Multicast),
+            OtherSubnets = prepared.OtherSubnets,
+            Nat = NatEndpoint.Of(view, created),
+        };
+        ConnectGatewayBridge request = new(created.Endpoint, _container.Id, ProcessId: 0, Ports: [])
+        {
+            Nat = joined.Nat,
+            Revision = view.Revision,
+        };
+        Action answer = () => FindEgress(exists => Answer(created, joined with { HasEgressInterface = exists }));
+        Ask<Acknowledged>(mesh.Gateway, request, _ => Announce(created, answer));
+    }
 
     /// <summary>Only a container's first such network gets the route: Docker would not start it with two.</summary>
     private bool IsFirst(MeshView view, NetworkId joined, Func<NetworkRecord, bool> isOfThatKind) => _container.Id.Length > 0 && !view.Networks.Values.Any(network =>
@@ -167,7 +196,7 @@ internal sealed class JoinRequestActor(
     /// <summary>The gateway's status may still show the lease of a restarting container's former run, but the mesh has deleted that run's endpoints.</summary>
     private void FindEgress(Action<bool> then) => Ask<GatewayStatus>(mesh.Gateway, new GetGatewayStatus(), status =>
     {
-        if (status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id) is { } lease)
+        if (status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id && lease.Nat is null) is { } lease)
         {
             Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => then(view.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey))));
         }
@@ -185,7 +214,7 @@ internal sealed class JoinRequestActor(
         _log.Info(
             "endpoint {0}: container {1} has {2} in network {3}",
             created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText, created.Network.ToShortString());
-        if (_options.OwnGateway)
+        if (joined.OwnGateway)
         {
             Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText, _container.Id));
         }

@@ -116,6 +116,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         Receive<ReleasePool>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<ReleaseAddress>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<DeleteEndpoint>(_ => Sender.Tell(Acknowledged.Instance));
+        Receive<PublishPorts>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<LeaveSandbox>(_ => Sender.Tell(Acknowledged.Instance));
         Receive<IMeshRequest>(_ => Sender.Tell(new Refused(NotInMesh, RefusalCode.NotInMesh)));
         Receive<JoinSandbox>(_ => Sender.Tell(new Refused(NotInMesh, RefusalCode.NotInMesh)));
@@ -130,6 +131,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         Receive<DeleteEndpoint>(delete => Delete(mesh, delete));
         Receive<IMeshRequest>(mesh.Mesh.Forward);
         Receive<JoinSandbox>(join => Join(mesh, join));
+        Receive<PublishPorts>(mesh.Gateway.Forward);
         Receive<LeaveSandbox>(leave => Leave(mesh, leave));
         Receive<SandboxWithoutGateway>(sandbox =>
             Context.ActorOf(PropsFactory.Create(() => new EgressRequestActor(mesh.Gateway, _engine, _processes, _options, sandbox))));
@@ -197,7 +199,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     {
         mesh.Mesh.Forward(delete);
         mesh.Names.Tell(new ReleaseSandbox(delete.Endpoint));
-        if (_options.OwnGateway)
+        if (_options.OwnGateway || _view?.Networks.Values.Any(network => network.Record.HasNatGateway) == true)
         {
             mesh.Gateway.Tell(new DisconnectGatewayBridge(delete.Endpoint));
         }

@@ -22,6 +22,9 @@ public sealed record SandboxJoined(string InterfaceName, bool OwnGateway)
     /// <summary>The sandbox's IPv6 default gateway; null if it has another, or none.</summary>
     public IPAddress? Ipv6Gateway { get; init; }
 
+    /// <summary>The gateways for Docker's default routes, on a single-interface network.</summary>
+    public NatEndpoint? Nat { get; init; }
+
     /// <summary>The sandbox already has MeshNet's egress interface. Docker does not know that, and would pick its name again.</summary>
     public bool HasEgressInterface { get; init; }
 }

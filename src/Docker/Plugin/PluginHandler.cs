@@ -132,6 +132,8 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         return new()
         {
             InterfaceName = new(joined.InterfaceName, joined.HasEgressInterface ? OtherInterfacePrefix : InterfacePrefix),
+            Gateway = joined.Nat?.Ipv4Address?.Gateway.ToString(),
+            GatewayIPv6 = joined.Nat?.Ipv6Address?.Gateway.ToString(),
             DisableGatewayService = joined.OwnGateway,
             StaticRoutes =
             [
@@ -145,11 +147,15 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     public Task LeaveAsync(EndpointReference request, CancellationToken cancellationToken) =>
         calls.AskAsync<Acknowledged>(new LeaveSandbox(request.NetworkId, Endpoint(request.EndpointId)), cancellationToken);
 
-    /// <summary>Only called on drivers that provide the sandbox's gateway, which we never do: docker_gwbridge or our own bridge publishes ports.</summary>
-    public Task ProgramExternalConnectivityAsync(ExternalConnectivityRequest request, CancellationToken cancellationToken) =>
-        Task.CompletedTask;
+    /// <summary>Docker calls this for the endpoint that has the sandbox's gateway: one on a single-interface network.</summary>
+    public Task ProgramExternalConnectivityAsync(ExternalConnectivityRequest request, CancellationToken cancellationToken)
+    {
+        IEnumerable<PublishedPort> ports = EndpointOptions.From(request.Options).PortMap.Select(Published);
+        return calls.AskAsync<Acknowledged>(new PublishPorts(Endpoint(request.EndpointId), [.. ports]), cancellationToken);
+    }
 
-    public Task RevokeExternalConnectivityAsync(EndpointReference request, CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task RevokeExternalConnectivityAsync(EndpointReference request, CancellationToken cancellationToken) =>
+        calls.AskAsync<Acknowledged>(new PublishPorts(Endpoint(request.EndpointId), []), cancellationToken);
 
     /// <summary>Swarm node discovery is ignored: mesh hosts find each other by gossip.</summary>
     public Task DiscoverNewAsync(DiscoveryNotification request, CancellationToken cancellationToken) => Task.CompletedTask;
@@ -211,7 +217,10 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         mapping.Protocol switch { 6 => "tcp", 17 => "udp", 132 => "sctp", var other => $"{other}" },
         IPAddress.TryParse(mapping.HostAddress, out IPAddress? address) ? address : null,
         mapping.HostPort,
-        mapping.Port);
+        mapping.Port)
+    {
+        LastHostPort = mapping.HostPortEnd > mapping.HostPort ? mapping.HostPortEnd : default,
+    };
 
     private static ImmutableSortedDictionary<string, string> Sorted(IReadOnlyDictionary<string, string> values) =>
         values.ToImmutableSortedDictionary(StringComparer.Ordinal);

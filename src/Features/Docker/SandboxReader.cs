@@ -3,22 +3,23 @@ using MeshNet.Actors.Docker;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Docker;
 
 internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
 {
-    public SandboxLinks? FindLinks(string sandboxPath)
+    public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints)
     {
         using NetworkNamespace? sandbox = Open(sandboxPath);
-        return sandbox is null || sandbox.Inode == host.Namespace.Inode
-            ? null
-            : EgressLinks.Read(host.Netlink, sandbox);
+        NetworkNamespace? own = sandbox?.Inode == host.Namespace.Inode ? null : sandbox;
+        return WithNatLinks(own, NatLink.Of(host, endpoints));
     }
 
     public string? FindContainerId(string sandboxPath)
@@ -42,6 +43,27 @@ internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
         NetworkMonitor monitor = NetworkMonitor.Open(host.Namespace);
         ListenAsync(monitor, changed).ObserveLoop("the monitor of containers' links");
         return monitor;
+    }
+
+    /// <summary>Such links exist before the namespace does. The one with the default route comes first.</summary>
+    private SandboxLinks? WithNatLinks(NetworkNamespace? sandbox, ImmutableArray<NatLink> translated)
+    {
+        SandboxLinks? links = sandbox is null ? null : EgressLinks.Read(host.Netlink, sandbox);
+        if (translated.IsEmpty)
+        {
+            return links;
+        }
+
+        using RoutingNetlink? inside = sandbox is null ? null : RoutingNetlink.Open(sandbox);
+        IPAddress?[] gateways = [.. (inside?.Routes.List() ?? []).Select(route => route.Gateway)];
+        IEnumerable<ContainerLink> ports = translated.OrderByDescending(one => gateways.Contains(one.Inside.Gateway))
+            .Select(one => new ContainerLink(one.Port.Index, one.Port.Name, IsIngress: false));
+        links ??= new([], [], HasForeignGateway: false);
+        return links with
+        {
+            Links = [.. ports.Distinct(), .. links.Links],
+            GatewayAddresses = [.. translated.Select(one => one.Outside), .. links.GatewayAddresses],
+        };
     }
 
     private static async Task ListenAsync(NetworkMonitor monitor, Action changed)

@@ -13,10 +13,14 @@ namespace MeshNet.Features.GatewayBridge;
 public static class GatewayFeature
 {
     public static readonly Feature Egress = new(
-        host => GatewayBridgeActor.Feature(new DockerGateway(host.Engine), new GatewayKernel(host.Gateway), new HostFirewall(host.Gateway, host.Engine)),
+        host => GatewayBridgeActor.Feature(
+            new DockerGateway(host.Engine),
+            host.Opened.Add(new GatewayKernel(host.Gateway)),
+            new HostFirewall(host.Gateway, host.Engine)),
         new ProblemFeature("Egress",
         [
             GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
+            GatewayProblems.OldHost, GatewayProblems.PortMissesServer, GatewayProblems.Ipv6Confined,
         ]),
         new ProblemFeature("Firewall",
         [
@@ -35,6 +39,9 @@ public static class GatewayFeature
     public static readonly Feature Mtu = new(host => FeatureActor.Of(
         "egress-mtu",
         (_, parts) => new EgressMtuActor(host.Processes, new EgressMtu(host.Gateway.Namespace).KeepAsync, parts.Mesh)));
+
+    public static readonly Feature Notices = new(host => FeatureActor.Of(
+        "two-interfaces", (_, _) => new TwoInterfacesActor(host.Engine, new InterfaceReader(host.Gateway))));
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []

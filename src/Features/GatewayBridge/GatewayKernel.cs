@@ -11,7 +11,7 @@ using MeshNet.Linux.Routes;
 namespace MeshNet.Features.GatewayBridge;
 
 /// <summary>The gateway bridges of this host, over rtnetlink, nftables and iptables.</summary>
-public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
+public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposable
 {
     private readonly GatewayHost _host = host;
     private readonly GatewayDevices _devices = new(host);
@@ -20,6 +20,10 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
     private readonly EngineGatewayRules _engineRules = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly PublishedConnections _connections = new(host);
+    private readonly PublishedListeners _listeners = new(host.Namespace);
+
+    /// <summary>The leases that the overlays' namespaces were last set up for, perhaps by a previous daemon.</summary>
+    private GatewayLease[] _translated = [];
     private GatewayPlan? _last;
     private bool _hasTables;
     private bool _isInstalled;
@@ -27,6 +31,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
     public InheritedGateway Read()
     {
         InheritedGateway written = _leases.Read();
+        _translated = [.. written.Leases];
         _connections.Inherit(written.Leases);
         return written with { Subnet = _devices.Subnet() ?? written.Subnet };
     }
@@ -103,11 +108,13 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 
     public KernelResult ReconcileEngineGateway(EngineGateway gateway) => _engineRules.Ensure(gateway);
 
+    public void Dispose() => _listeners.Dispose();
+
     /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
     private KernelResult Converge(GatewayPlan plan, bool isIncremental)
     {
         KernelResult result = new();
-        GatewayPlan? trusted = isIncremental ? _last : null;
+        GatewayPlan? trusted = isIncremental && _last?.Ipv6 == plan.Ipv6 ? _last : null;
         result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan));
         int bridge = 0;
         if (result.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, result)))
@@ -116,10 +123,32 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
 
         _last = plan;
-
+        EnsureTranslations(plan, isTrusted: trusted is not null, result);
+        _listeners.Follow(plan.Leases.Values, result);
         EnsureRules(plan, trusted, result);
         EnsureIsolation(plan, trusted, result);
         return result;
+    }
+
+    private void EnsureTranslations(GatewayPlan plan, bool isTrusted, KernelResult result)
+    {
+        HashSet<(NatEndpoint? Nat, uint)> due = [.. plan.Leases.Values.Select(lease => (lease.Nat, lease.Address))];
+        IEnumerable<(NatEndpoint?, uint)> former = _translated.Select(lease => (lease.Nat, lease.Address));
+        if (isTrusted)
+        {
+            due.SymmetricExceptWith(former);
+        }
+        else
+        {
+            due.UnionWith(former);
+        }
+
+        foreach (NetworkId network in due.Select(one => one.Nat?.Network).OfType<NetworkId>().Distinct())
+        {
+            result.Try(KernelObject.Rules, $"{network}", () => new NatGateway(_host, plan).EnsureNetwork(network, result));
+        }
+
+        _translated = [.. plan.Leases.Values];
     }
 
     /// <summary>Opens a port for hairpin NAT only once the table that guards it is in place.</summary>
@@ -158,7 +187,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
                 continue;
             }
 
-            if (NamespaceOf(lease.ProcessId) != lease.Namespace)
+            if (!lease.IsOfEndpoint && NamespaceOf(lease.ProcessId) != lease.Namespace)
             {
                 // The container has ended; the next resync drops its lease.
                 continue;
@@ -166,6 +195,12 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
 
             result.Try(KernelObject.Link, name, () =>
             {
+                if (lease.Nat is not null)
+                {
+                    new NatGateway(_host, plan).EnsureLink(lease, bridge, ports.GetValueOrDefault(name), result);
+                    return;
+                }
+
                 using ContainerSide container = ContainerSide.Open(lease.ProcessId);
                 GatewayContainer.Ensure(_devices, container, plan, lease, bridge, ports.GetValueOrDefault(name), result);
             });
@@ -201,7 +236,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
         }
 
         result.Try(KernelObject.Setting, Sysctl.Root, () =>
-            GatewaySwitches.Ensure(_host.Netlink, carriesIpv6: plan.Ipv6 is not null, result));
+            GatewaySwitches.Ensure(_host.Netlink, carriesIpv6: NeedsIpv6Forwarding(plan), result));
         _isInstalled = result.Succeeded;
 
         void EnsureTable(string name, Func<GatewayPlan, string?> render)
@@ -213,6 +248,10 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel
             }
         }
     }
+
+    /// <summary>On a host without an IPv6 uplink, a network has IPv6 only for the traffic between its containers.</summary>
+    private bool NeedsIpv6Forwarding(GatewayPlan plan) =>
+        plan.Ipv6 is not null && (!plan.IsIpv6Automatic || GatewaySwitches.HasIpv6Uplink(_host.Netlink));
 
     /// <summary>Docker's bridges can be given such names too, but they carry no default route and have only veths as ports.</summary>
     private IEnumerable<string> Uplinks()

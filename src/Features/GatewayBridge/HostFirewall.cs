@@ -116,7 +116,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         }
 
         DockerSide? docker = _docker;
-        ImmutableArray<int> senders = Senders(bridge);
+        ImmutableArray<string> senders = Senders(bridge);
         EgressOutcome outcome = _probe.Run(bridge, senders);
         if (outcome == EgressOutcome.Dropped)
         {
@@ -130,8 +130,14 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         return new(bridge, subnet, outcome) { Masquerades = bridge != DockerBridge || docker is not { Masquerades: false } };
     }
 
-    private ImmutableArray<int> Senders(string bridge) =>
-        bridge == DockerBridge ? _docker?.Senders ?? [] : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(lease => lease.ProcessId)];
+    private static string NamespaceOf(int process) => $"/proc/{process}/ns/net";
+
+    private ImmutableArray<string> Senders(string bridge) => bridge == DockerBridge
+        ? [.. (_docker?.Senders ?? []).Select(NamespaceOf)]
+        : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(SenderOf).Distinct()];
+
+    private string SenderOf(GatewayLease lease) =>
+        lease.Nat is { } nat ? host.OverlayPath(nat.Network) : NamespaceOf(lease.ProcessId);
 
     /// <param name="Senders">The processes of some containers on docker_gwbridge.</param>
     private sealed record DockerSide(bool Masquerades, ImmutableArray<int> Senders);

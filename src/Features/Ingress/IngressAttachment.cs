@@ -1,6 +1,7 @@
 using MeshNet.Actors.Ingress;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Ingress;
@@ -15,7 +16,8 @@ namespace MeshNet.Features.Ingress;
 /// <exception cref="IOException">The container has ended, or the kernel refused.</exception>
 internal sealed class IngressAttachment(GatewayHost host, ContainerSide container, IngressBackend backend)
 {
-    private readonly ContainerEntries _entries = new(host.Netlink, container.Netlink);
+    private readonly ContainerEntries _entries =
+        new(host.Netlink, container.Netlink, NatLink.Of(host, backend.Endpoints));
     private readonly ContainerReplies _replies = new(container.Netlink);
     private readonly IngressLinks _links = new(host.Netlink);
     private readonly string[] _filtered = ContainerFirewallProbe.FilteredHooks(container.Namespace);

@@ -21,6 +21,9 @@ public sealed class ContainerSide : IDisposable
     /// <exception cref="IOException">The process is gone.</exception>
     public static ContainerSide Open(int processId) => new(NetworkNamespace.OpenOfProcess(processId));
 
+    /// <exception cref="IOException">The namespace is gone.</exception>
+    public static ContainerSide Open(string path) => new(NetworkNamespace.Open(path));
+
     /// <summary>The name of the interface with this MAC, or else the first free one of eth0, eth1, …, as Docker would name it.</summary>
     /// <param name="mac">Unique, so it identifies the interface.</param>
     /// <param name="first">The number to begin with.</param>

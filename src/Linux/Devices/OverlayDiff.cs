@@ -136,6 +136,19 @@ public sealed record OverlayEdits
 
     public ImmutableArray<NeighbourEdit> NeighbourRemovals { get; init; } = [];
 
+    /// <summary>The edits that leave a link with exactly these permanent neighbours.</summary>
+    internal static OverlayEdits ForNeighbours(IEnumerable<NeighbourEntry> present, NeighbourEntry[] wanted) => new()
+    {
+        Neighbours =
+            [.. wanted.Except(present).Select(one => new NeighbourEdit(EditKind.Replace, one.Address, one.Mac!.Value))],
+        NeighbourRemovals =
+        [
+            .. present.Where(one => one.IsPermanent)
+                .ExceptBy(wanted.Select(one => one.Address), one => one.Address)
+                .Select(one => new NeighbourEdit(EditKind.Delete, one.Address, MacAddress.Zero)),
+        ],
+    };
+
     /// <summary>Applies all but the removals to a VXLAN device, in batches. Every edit is tried, even after a failure.</summary>
     internal void Add(RoutingNetlink netlink, int vxlan, KernelResult result)
     {

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 
@@ -19,6 +20,10 @@ public sealed class GatewayHost(NetworkNamespace hostNamespace, IptablesCommand 
 
     /// <summary>Called, from any thread, with errors that occur after an operation has returned.</summary>
     public Action<Problem> Warn { get; init; } = _ => { };
+
+    /// <summary>The file of an overlay's namespace, which is in the same run directory as the leases.</summary>
+    public string OverlayPath(NetworkId network) =>
+        Path.Combine(Path.GetDirectoryName(Directory)!, Path.GetFileName(OverlayNames.NamespaceDirectory), $"{network}");
 
     /// <summary>Opens the calling thread's network namespace as the host.</summary>
     /// <param name="runDirectory">Such as /run/meshnet.</param>

@@ -58,18 +58,18 @@ public sealed class EgressProbe(GatewayHost host)
     /// <summary>The interface by which containers reach the outside; empty if the host has no such route.</summary>
     public string Uplink() => RouteView.InterfaceTo(host.Netlink, Paths[0].To);
 
-    /// <param name="processes">Of containers on the bridge. The first whose packet reaches the host decides.</param>
-    public EgressOutcome Run(string bridge, IEnumerable<int> processes)
+    /// <param name="senders">The files of namespaces on the bridge. The first whose packet reaches the host decides.</param>
+    public EgressOutcome Run(string bridge, IEnumerable<string> senders)
     {
         if (host.Netlink.Links.Find(bridge) is not { } link || Uplink().Length == 0)
         {
             return EgressOutcome.Untested;
         }
 
-        foreach (int process in processes.Take(ContainersMax))
+        foreach (string sender in senders.Take(ContainersMax))
         {
             IPAddress to = Paths.Single(path => path.Bridge == bridge).To;
-            if (Inside(process, link, to, (container, _) => Send(container, bridge, to)) is var outcome and not EgressOutcome.Untested)
+            if (Inside(sender, link, to, (container, _) => Send(container, bridge, to)) is var outcome and not EgressOutcome.Untested)
             {
                 return outcome;
             }
@@ -79,19 +79,19 @@ public sealed class EgressProbe(GatewayHost host)
     }
 
     /// <summary>The ingress ports that containers on a bridge cannot reach.</summary>
-    /// <param name="processes">As for <see cref="Run"/>.</param>
-    public ImmutableArray<InboundTraffic> FindBlocked(string bridge, IEnumerable<int> processes, ImmutableArray<InboundTraffic> ports)
+    /// <param name="senders">As for <see cref="Run"/>.</param>
+    public ImmutableArray<InboundTraffic> FindBlocked(string bridge, IEnumerable<string> senders, ImmutableArray<InboundTraffic> ports)
     {
         if (ports.IsEmpty || host.Netlink.Links.Find(bridge) is not { } link)
         {
             return [];
         }
 
-        foreach (int process in processes.Take(ContainersMax))
+        foreach (string sender in senders.Take(ContainersMax))
         {
             _table.Ensure();
             ImmutableArray<InboundTraffic>? blocked = Inside(
-                process, link, Paths[0].To, (container, gateway) => IngressProbe.Run(_table, container, gateway, [.. ports.Select(port => port with { Link = bridge })]));
+                sender, link, Paths[0].To, (container, gateway) => IngressProbe.Run(_table, container, gateway, [.. ports.Select(port => port with { Link = bridge })]));
             if (blocked is not null)
             {
                 return blocked.Value;
@@ -108,12 +108,12 @@ public sealed class EgressProbe(GatewayHost host)
 
     /// <summary>Runs a step with a container's namespace and its gateway on the bridge.</summary>
     /// <returns>The default if the container has ended, or routes the packet elsewhere, such as into its VPN.</returns>
-    private T? Inside<T>(int process, Link bridge, IPAddress to, Func<NetworkNamespace, IPAddress, T> step)
+    private T? Inside<T>(string sender, Link bridge, IPAddress to, Func<NetworkNamespace, IPAddress, T> step)
     {
         IPAddress[] gateways = [.. host.Netlink.Addresses.List().Where(address => address.LinkIndex == bridge.Index).Select(address => address.Address)];
         try
         {
-            using ContainerSide container = ContainerSide.Open(process);
+            using ContainerSide container = ContainerSide.Open(sender);
             return container.Netlink.Routes.Lookup(to).Gateway is { } gateway && gateways.Contains(gateway) ? step(container.Namespace, gateway) : default;
         }
         catch (Exception gone) when (gone is (IOException or SocketException) and not NftablesException)

@@ -10,37 +10,17 @@ namespace MeshNet.Linux.GatewayBridge;
 public static class GatewayContainer
 {
     /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
-    private const uint DefaultRouteMetric = 100;
+    internal const uint DefaultRouteMetric = 100;
 
     /// <param name="port">Our end of its veth, if there is one.</param>
     public static void Ensure(
         GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
     {
         MacAddress mac = GatewayDevices.MacOf(lease.Address);
-        string name = GatewayLinks.NameOf(lease.Endpoint);
-        bool isNew = false;
-        Link? inside = container.Netlink.Links.List().FirstOrDefault(link => link.Mac == mac);
-        if (port is not null && inside is not null && port.PeerIndex == inside.Index && inside.PeerIndex == port.Index)
-        {
-            devices.RepairPort(port, bridge, result);
-        }
-        else
-        {
-            // An existing port belongs to a previous sandbox of the container.
-            if (port is not null)
-            {
-                devices.Delete(name);
-            }
-
-            string interfaceName = container.InterfaceFor(mac, lease.FirstInterface);
-            devices.CreateVeth(lease, bridge, interfaceName, container.Namespace);
-            inside = container.Netlink.Links.Get(interfaceName);
-            isNew = true;
-            result.Edited($"created {name}");
-        }
-
+        (Link inside, bool isNew) = devices.EnsureVeth(
+            lease, bridge, port, container.Netlink, () => container.InterfaceFor(mac, lease.FirstInterface), result);
         EnsureAddress(container, plan, lease, inside, result);
-        if (plan.Ipv6 is not null)
+        if (plan.HasIpv6(lease))
         {
             EnsureIpv6(devices, plan, lease, inside.Name, isNew, result);
         }

@@ -74,8 +74,34 @@ public sealed class GatewayDevices(GatewayHost host)
         }
     }
 
+    /// <summary>Creates or repairs a lease's veth.</summary>
+    /// <param name="port">Our end of it, if there is one.</param>
+    /// <param name="side">The namespace of the other end.</param>
+    /// <param name="chooseName">Names the other end of a new veth.</param>
+    public (Link End, bool IsNew) EnsureVeth(
+        GatewayLease lease, int bridge, Link? port, RoutingNetlink side, Func<string> chooseName, KernelResult result)
+    {
+        Link? end = port?.PeerIndex is { } peer ? side.Links.Find(peer) : null;
+        if (end is not null && end.Mac == MacOf(lease.Address) && end.PeerIndex == port!.Index)
+        {
+            RepairPort(port, bridge, result);
+            return (end, false);
+        }
+
+        // An existing port belongs to a previous sandbox of the container.
+        if (port is not null)
+        {
+            Delete(port.Name);
+        }
+
+        string name = chooseName();
+        CreateVeth(lease, bridge, name, side.Namespace);
+        result.Edited($"created {GatewayLinks.NameOf(lease.Endpoint)}");
+        return (side.Links.Get(name), true);
+    }
+
     /// <summary>Creates a lease's veth, with the container's end down and without an address.</summary>
-    public void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)
+    private void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)
     {
         string name = GatewayLinks.NameOf(lease.Endpoint);
         Links.CreateVeth(new NewVeth
@@ -96,7 +122,7 @@ public sealed class GatewayDevices(GatewayHost host)
     }
 
     /// <summary>Repairs drift on the host end of a veth.</summary>
-    public void RepairPort(Link port, int bridge, KernelResult result)
+    private void RepairPort(Link port, int bridge, KernelResult result)
     {
         LinkChange change = new()
         {

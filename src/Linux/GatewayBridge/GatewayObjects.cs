@@ -1,4 +1,5 @@
 using MeshNet.Linux.FirewallProbes;
+using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Plans;
 using static MeshNet.Linux.Plans.KernelDeclaration;
 
@@ -7,6 +8,8 @@ namespace MeshNet.Linux.GatewayBridge;
 /// <summary>The kernel objects of containers' traffic to the outside.</summary>
 public static class GatewayObjects
 {
+    private const string SingleInterface = "single-interface networks";
+
     private static readonly GatewayPlan s_plan = new(
         Block.Containing(Ipv4.ToUnit(Example.Address), 24), ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty);
 
@@ -14,6 +17,14 @@ public static class GatewayObjects
     [
         new(KernelPlace.Host, DeclaredKind.Link, GatewayLinks.Bridge, "the gateway bridge"),
         new(KernelPlace.Host, DeclaredKind.Link, $"{GatewayLinks.Prefix}*", "a container's veth on that bridge"),
+        new(KernelPlace.Network, DeclaredKind.Link, $"{GatewayLinks.NatEndPrefix}*", SingleInterface),
+        new(KernelPlace.Network, DeclaredKind.Routing, "table *", $"{SingleInterface}, with a rule for each container"),
+        Table(KernelPlace.Network, NatRules.Table, SingleInterface, NatRules.Body),
+        Table(
+            KernelPlace.Network,
+            OverlayGateway.GuardTable,
+            SingleInterface,
+            OverlayGateway.Guard([new(Example.Address, 24)])),
         .. Chains(GatewayLinks.FullName, "the gateway bridge", OwnGatewayRules.Ipv6Table),
         .. Chains(EngineGatewayRules.Name, "hairpin NAT on docker_gwbridge", $"ip6 {EngineGatewayRules.Name}"),
         Table(KernelPlace.Host, OwnGatewayRules.Table, "the gateway bridge", OwnGatewayRules.Body(s_plan)).Required(),

@@ -40,6 +40,9 @@ public static class GatewaySwitches
     /// <summary>False if the kernel was booted without IPv6, or the operator has switched it off.</summary>
     public static bool HasIpv6(NetworkNamespace host) => Sysctl.Read(host, Ipv6Off) == "0";
 
+    public static bool HasIpv6Uplink(RoutingNetlink host) =>
+        RouteView.InterfaceTo(host, HostNetwork.Anywhere(AddressFamily.InterNetworkV6)).Length > 0;
+
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
     public static bool IsForwardingIpv6(NetworkNamespace host) =>
         Sysctl.Read(host, Ipv6Forwarding) is not (null or "0");

@@ -29,6 +29,10 @@ public sealed class LeaseDirectory(string path)
         return new(subnet, leases.ToImmutable());
     }
 
+    /// <returns>Nulls if the endpoint has no lease.</returns>
+    public (GatewayLease? Lease, Block? Subnet) Find(EndpointId endpoint) =>
+        File.Exists(FileOf(endpoint)) ? TryRead(FileOf(endpoint)) : default;
+
     /// <summary>Makes the directory hold exactly the plan's leases.</summary>
     public void Write(GatewayPlan plan)
     {
@@ -83,7 +87,14 @@ public sealed class LeaseDirectory(string path)
         lease.Namespace,
         [.. lease.Ports.Select(port => new LeaseFile.Port(port.Protocol, port.HostAddress?.ToString(), port.HostPort, port.ContainerPort))],
         lease.IsBeside,
-        [.. lease.Users.Select(user => user.ToString())]);
+        [.. lease.Users.Select(user => user.ToString())],
+        lease.Nat is { } nat ? new($"{nat.Network}", $"{nat.Mac}", [.. nat.Addresses.Select(ToFile)]) : null);
+
+    private static LeaseFile.Inside ToFile(NatAddress one) =>
+        new($"{one.Own.Address}", one.Own.PrefixLength, $"{one.Gateway}");
+
+    private static NatAddress FromFile(LeaseFile.Inside one) =>
+        new(new(IPAddress.Parse(one.Address), one.PrefixLength), IPAddress.Parse(one.Gateway));
 
     private static GatewayLease FromFile(LeaseFile file) => new(
         EndpointId.Parse(file.Endpoint),
@@ -94,6 +105,9 @@ public sealed class LeaseDirectory(string path)
         [.. file.Ports.Select(port => new PublishedPort(
             port.Protocol, port.HostAddress is null ? null : IPAddress.Parse(port.HostAddress), port.HostPort, port.ContainerPort))])
     {
+        Nat = file.Nat is { } nat
+            ? new(NetworkId.Parse(nat.Network), MacAddress.Parse(nat.Mac), [.. nat.Addresses.Select(FromFile)])
+            : null,
         IsBeside = file.IsBeside,
         Users = [.. (file.Users ?? [file.Endpoint]).Select(EndpointId.Parse)],
     };
@@ -103,8 +117,12 @@ public sealed class LeaseDirectory(string path)
 /// <param name="Users">Null in a file of 0.1.0.</param>
 internal sealed record LeaseFile(
     string Endpoint, string Container, string Subnet, string Address, int Process, ulong Namespace, LeaseFile.Port[] Ports,
-    bool IsBeside = false, string[]? Users = null)
+    bool IsBeside = false, string[]? Users = null, LeaseFile.Translation? Nat = null)
 {
+    internal sealed record Translation(string Network, string Mac, Inside[] Addresses);
+
+    internal sealed record Inside(string Address, int PrefixLength, string Gateway);
+
     internal sealed record Port(string Protocol, string? HostAddress, ushort HostPort, ushort ContainerPort);
 }
 

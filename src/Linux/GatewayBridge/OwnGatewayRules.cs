@@ -77,7 +77,7 @@ public static class OwnGatewayRules
     private static string Published(Family family, GatewayPlan plan)
     {
         StringBuilder text = new();
-        foreach (GatewayLease lease in plan.Leases.Values)
+        foreach (GatewayLease lease in plan.Leases.Values.Where(one => family.Word == "ip" || plan.HasIpv6(one)))
         {
             foreach (PublishedPort port in lease.Ports.Where(port => port.HostAddress is null || port.HostAddress.AddressFamily == family.AddressOf(lease).AddressFamily))
             {

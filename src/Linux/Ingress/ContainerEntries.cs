@@ -1,4 +1,5 @@
 using MeshNet.Linux.Addresses;
+using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
@@ -7,8 +8,9 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Linux.Ingress;
 
 /// <summary>Finds the interface and the address to which a container's published ports would lead.</summary>
+/// <param name="translated">The container's addresses on single-interface networks.</param>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
-public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside)
+public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside, ImmutableArray<NatLink> translated)
 {
     private readonly IReadOnlyList<InterfaceAddress> _hostAddresses = host.Addresses.List();
     private readonly IReadOnlyList<InterfaceAddress> _addresses = inside.Addresses.List();
@@ -18,7 +20,8 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside)
     /// <returns>Null if the container's outbound traffic does not pass this host's namespace.</returns>
     public ContainerEntry? Find(TransitAddresses family) => OutboundLinks(family)
         .Concat(_links.Where(IsOnGatewayBridge))
-        .SelectMany(link => EntriesOn(link, family))
+        .SelectMany(link => TranslatedOn(link, family).Concat(EntriesOn(link, family)))
+        .Concat(_links.SelectMany(link => TranslatedOn(link, family)))
         .FirstOrDefault();
 
     /// <summary>On a routed network, a container has routes to wide prefixes instead of a default route.</summary>
@@ -33,6 +36,12 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside)
         .Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
         .Take(IngressContainer.AddressesMax);
 
+    private IEnumerable<ContainerEntry> TranslatedOn(Link link, TransitAddresses family) =>
+        from nat in translated
+        where nat.Lease.Nat!.Mac == link.Mac && link.IsUp && nat.Outside.AddressFamily == family.Family
+        let veth = VethOf(nat.Port, GatewayDevices.MacOf(nat.Lease.Address), nat.Outside, nat.Gateway)
+        select new ContainerEntry(link, nat.Inside.Own, nat.Inside.Gateway, veth) { Target = nat.Outside, Routers = 1 };
+
     private IEnumerable<ContainerEntry> EntriesOn(Link link, TransitAddresses family)
     {
         Link? port = host.FindPeer(link, inside.Namespace);
@@ -44,10 +53,11 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside)
             from gateway in _hostAddresses
             where new SubnetAddress(gateway.Address, gateway.PrefixLength).Subnet == address.Subnet
             where gateway.LinkIndex == port?.MasterIndex || IsRoutedGateway(gateway)
-            select new ContainerEntry(link, address, gateway.Address, VethOf(port, link.Mac, own.Address, gateway));
+            let veth = VethOf(port, link.Mac, own.Address, gateway.Address)
+            select new ContainerEntry(link, address, gateway.Address, veth);
     }
 
-    private IngressVeth? VethOf(Link? port, MacAddress? mac, IPAddress address, InterfaceAddress gateway)
+    private IngressVeth? VethOf(Link? port, MacAddress? mac, IPAddress address, IPAddress gateway)
     {
         if (port is null || mac is null || UserNamespace.ForbidsPayloadWrites)
         {
@@ -56,7 +66,7 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside)
 
         bool takesRoutes = address.AddressFamily == AddressFamily.InterNetwork
             || Sysctl.Read(host.Namespace, $"ipv6/conf/{port.Name}/disable_ipv6") == "0";
-        return takesRoutes ? new(port.Index, port.Name, address, mac.Value, gateway.Address) : null;
+        return takesRoutes ? new(port.Index, port.Name, address, mac.Value, gateway) : null;
     }
 
     private bool IsRoutedGateway(InterfaceAddress gateway) =>

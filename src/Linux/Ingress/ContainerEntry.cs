@@ -11,7 +11,10 @@ namespace MeshNet.Linux.Ingress;
 public sealed record ContainerEntry(Link Interface, SubnetAddress Own, IPAddress Gateway, IngressVeth? Veth)
 {
     /// <summary>The address to which the host translates the connections.</summary>
-    public IPAddress Target => Veth?.Address ?? Own.Address;
+    public IPAddress Target { get; init; } = Own.Address;
+
+    /// <summary>How many routers lie between the host and the container: a single-interface network has one.</summary>
+    public int Routers { get; init; }
 
     public TransitAddresses Family => TransitAddresses.For(Own.Address);
 }

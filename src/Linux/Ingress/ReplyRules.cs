@@ -60,7 +60,7 @@ internal sealed class ReplyRules(ContainerEntry entry, bool mayRewrite, bool isN
 
         """;
 
-    private string IsRequest => $"{entry.Family.Ttl} {IngressMark.Ttl} iifname {Name} "
+    private string IsRequest => $"{entry.Family.Ttl} {IngressMark.Ttl - entry.Routers} iifname {Name} "
         + $"{Ip} daddr {entry.Own.Address} {Ip} saddr != {entry.Own.Subnet}";
 
     private string RouteUdp => $"{(isNarrow ? "" : $"oifname != {Name}")} meta mark set {RoutingTable.IngressReplies}";
@@ -73,8 +73,8 @@ internal sealed class ReplyRules(ContainerEntry entry, bool mayRewrite, bool isN
         chain {{Ip}}_expiry {
             type filter hook postrouting priority {{HookPriority.IngressDelivery}}; policy accept;
             oifname != {{Name}} accept
-            {{IsTcpReply}} {{entry.Family.Ttl}} set 1 accept
-            {{IsUdpReply}} {{entry.Family.Ttl}} set 1
+            {{IsTcpReply}} {{entry.Family.Ttl}} set {{1 + entry.Routers}} accept
+            {{IsUdpReply}} {{entry.Family.Ttl}} set {{1 + entry.Routers}}
         }
         """;
 }

@@ -11,6 +11,8 @@ public static class OverlayGateway
     /// <summary>The metric of a container's default route via the gateway: any other default route wins.</summary>
     public const uint LastMetric = 4096;
 
+    internal const string GuardTable = "bridge meshnet_gateway";
+
     /// <summary>
     /// A namespace inherits the host's forwarding, and packets routed by an overlay's bridge would bypass the rules
     /// between containers.
@@ -18,9 +20,37 @@ public static class OverlayGateway
     private static readonly (string, string)[] s_noForwarding =
         [("ipv4/conf/all/forwarding", "0"), ("ipv6/conf/all/forwarding", "0")];
 
+    /// <summary>
+    /// The containers' veths to the gateway bridge share one segment, so each answers ARP only for its own address.
+    /// Frames between containers must not pass the gateway's conntrack.
+    /// </summary>
+    private static readonly (string, string)[] s_forwarding =
+    [
+        ("ipv4/conf/all/forwarding", "1"), ("ipv6/conf/all/forwarding", "1"), ("ipv4/conf/all/arp_ignore", "1"),
+        ("ipv4/conf/all/rp_filter", "2"), ("bridge/bridge-nf-call-iptables", "0"),
+        ("bridge/bridge-nf-call-ip6tables", "0"),
+    ];
+
+    /// <summary>Keeps a forwarding gateway from routing between containers, which would bypass their policies.</summary>
+    internal static string Guard(IEnumerable<SubnetAddress> gateways) => $$"""
+        chain input {
+            type filter hook input priority filter; policy accept;
+            {{string.Concat(gateways.Select(one => $"{DestinationOf(one)} {one.Address} accept\n"))}}
+            {{string.Concat(gateways.Select(one => $"{DestinationOf(one)} {one.Subnet} drop\n"))}}
+        }
+
+        """;
+
     internal static void EnsureOnBridge(OverlayNamespace hidden, OverlayPlan plan, KernelResult result)
     {
-        PlanDiffer.Apply(hidden.Netlink, new(), new() { Sysctls = [.. s_noForwarding] });
+        if (plan.HasNatGateway)
+        {
+            string guard = Guard(plan.Gateways.SelectMany(plan.AddressesOf));
+            PlanDiffer.Apply(hidden.Netlink, result, new() { Tables = [(GuardTable, guard)] });
+        }
+
+        (string, string)[] sysctls = plan.HasNatGateway ? s_forwarding : s_noForwarding;
+        PlanDiffer.Apply(hidden.Netlink, new(), new() { Sysctls = [.. sysctls] });
         EnsureAddresses(plan, hidden.Netlink, OverlayNames.Bridge, result);
     }
 
@@ -49,6 +79,8 @@ public static class OverlayGateway
             result.Failed(KernelObject.Link, name, $"this host cannot reach its containers: {refusal.Message}");
         }
     }
+
+    private static string DestinationOf(SubnetAddress address) => address.IsIpv6 ? "ip6 daddr" : "ip daddr";
 
     /// <summary>Gives a link the gateway's addresses and no others.</summary>
     private static void EnsureAddresses(OverlayPlan plan, RoutingNetlink netlink, string link, KernelResult result)

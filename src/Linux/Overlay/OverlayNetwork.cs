@@ -315,7 +315,8 @@ public sealed class OverlayNetwork : IDisposable
         {
             return Plan is { } plan && happened switch
             {
-                NetworkEvent.LinkDeleted or NetworkEvent.EventsLost or NetworkEvent.GroupsChanged => true,
+                NetworkEvent.LinkDeleted gone => !OverlayNames.IsOurs(gone.Link, GatewayLinks.NatEndPrefix),
+                NetworkEvent.EventsLost or NetworkEvent.GroupsChanged => true,
 
                 // Check the link's current state: the event may describe an intermediate one.
                 NetworkEvent.LinkChanged change => HasDrifted(change.Link.Index),

@@ -168,16 +168,10 @@ public sealed class TransitLinks(OverlayHost host)
         NeighbourEntry[] neighbours = [.. hops.Select(hop => new NeighbourEntry(hop.Address, TransitPlan.MacOf(hop.Peer.Address), IsPermanent: true))];
         FdbEntry[] fdb = [.. hops.Select(hop => new FdbEntry(TransitPlan.MacOf(hop.Peer.Address), hop.Peer.Vtep, IsPermanent: true, IsPlain: true)).Distinct()];
         OverlayTables present = new(Netlink.Neighbours.List(link), Netlink.Fdb.List(link));
-        OverlayEdits edits = new()
+        OverlayEdits edits = OverlayEdits.ForNeighbours(present.Neighbours, neighbours) with
         {
-            Neighbours = [.. neighbours.Except(present.Neighbours).Select(entry => new NeighbourEdit(EditKind.Replace, entry.Address, entry.Mac!.Value))],
             Fdb = [.. fdb.Except(present.Fdb).Select(entry => new FdbEdit(EditKind.Replace, entry.Mac, entry.Vtep))],
             FdbRemovals = [.. present.Fdb.ExceptBy(fdb.Select(entry => entry.Mac), entry => entry.Mac).Select(entry => new FdbEdit(EditKind.Delete, entry.Mac, entry.Vtep))],
-            NeighbourRemovals =
-            [
-                .. present.Neighbours.Where(entry => entry.IsPermanent).ExceptBy(hops.Select(hop => hop.Address), entry => entry.Address)
-                    .Select(entry => new NeighbourEdit(EditKind.Delete, entry.Address, MacAddress.Zero)),
-            ],
         };
         edits.Add(Netlink, link, result);
         edits.Remove(Netlink, link, result);

@@ -58,6 +58,9 @@ public sealed record LinkReady(EndpointId Endpoint, string InterfaceName)
     /// <summary>The network has multicast.</summary>
     public bool HasMulticast { get; init; }
 
+    /// <inheritdoc cref="NetworkRecord.HasNatGateway"/>
+    public bool HasNatGateway { get; init; }
+
     /// <summary>The network's subnets other than the container's own; they are on-link too.</summary>
     public ImmutableArray<Block> OtherSubnets { get; init; } = [];
 

@@ -207,7 +207,10 @@ public static class LinkMark
     public const uint FilterPriority = 0x6d65;
 }
 
-/// <summary>MeshNet's routing tables. In the clients' namespace, each client's number is a table and a mark.</summary>
+/// <summary>
+/// MeshNet's routing tables. In the clients' namespace, each client's number is a table and a mark. In an overlay's
+/// namespace, each container's address on the gateway bridge is a table.
+/// </summary>
 public static class RoutingTable
 {
     /// <summary>On the host: the VXLAN routes of narrow paths. The number is "mesh" in ASCII.</summary>
@@ -243,6 +246,9 @@ public static class ReservedRange
 
     /// <summary>The prefix of the IPv6 counterparts of the transit and ingress addresses.</summary>
     public static readonly IPNetwork TransitIpv6 = IPNetwork.Parse("fd6d:6573:686e::/96");
+
+    /// <summary>On the host: the IPv6 subnet of MeshNet's gateway bridge, unless the settings name one.</summary>
+    public static readonly IPNetwork GatewayIpv6 = IPNetwork.Parse("fd6d:6573:686e:1::/64");
 
     /// <summary>In the clients' namespace: the DNS servers.</summary>
     public static readonly IPNetwork ClientResolvers = IPNetwork.Parse("169.254.53.0/24");

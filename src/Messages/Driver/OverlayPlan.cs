@@ -61,6 +61,9 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>The peers of a network in direct mode; null without a lookup of the routes, and in other modes.</summary>
     public DirectMode? Direct { get; init; }
 
+    /// <inheritdoc cref="NetworkRecord.HasNatGateway"/>
+    public bool HasNatGateway { get; init; }
+
     /// <summary>Routed mode: the host itself is the gateway, so it can reach its containers and route to them.</summary>
     public bool IsRouted { get; init; }
 
@@ -106,8 +109,10 @@ public sealed record OverlayPlan(NetworkId Network, string Name, NetworkSubnets 
     /// <summary>The underlay size of its largest packets, in bytes, on the path with the least overhead.</summary>
     public int UnderlayBytesMax => IsDirect ? Mtu : VxlanMtu + (IsEncrypted ? TunnelOverhead : 0);
 
-    /// <summary>The gateway for IPv6 egress without NAT; null unless the network is routed.</summary>
-    public IPAddress? Ipv6Gateway => IsRouted && Ipv6 is { } ipv6 && !Gateways.IsEmpty ? ipv6.Counterpart(Gateways[0], Subnets) : null;
+    /// <summary>The gateway for IPv6 egress; null unless the network is routed or has a NAT gateway.</summary>
+    public IPAddress? Ipv6Gateway => (IsRouted || HasNatGateway) && Ipv6 is { } ipv6 && !Gateways.IsEmpty
+        ? ipv6.Counterpart(Gateways[0], Subnets)
+        : null;
 
     /// <summary>What VXLAN adds to each packet (RFC 7348): outer IP header 20 or 40, UDP 8, VXLAN 8, inner Ethernet header 14.</summary>
     public static int Overhead(IPAddress vtep) => vtep.AddressFamily == AddressFamily.InterNetworkV6 ? 70 : 50;

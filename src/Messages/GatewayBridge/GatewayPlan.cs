@@ -7,9 +7,20 @@ public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<Endpoin
     /// <summary>Addresses have the same offsets as in <see cref="Subnet"/>; null if the bridge is IPv4-only.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
+    /// <summary>The settings name no IPv6 subnet, so only single-interface networks get IPv6.</summary>
+    public bool IsIpv6Automatic { get; init; }
+
     public uint Gateway => Subnet.Start + 1;
 
     public IPAddress? Ipv6Gateway => Ipv6?.Counterpart(Gateway, Subnet);
+
+    public bool HasIpv6(GatewayLease lease) =>
+        Ipv6 is not null && (lease.Nat is { } nat ? nat.Ipv6Address is not null : !IsIpv6Automatic);
+
+    /// <summary>A lease's address on the bridge, and the bridge's own, in the family of a container's address.</summary>
+    public (IPAddress Own, IPAddress Gateway) OutsideOf(GatewayLease lease, NatAddress inside) => inside.Own.IsIpv6
+        ? (Ipv6Of(lease), Ipv6Gateway!)
+        : (Ipv4.ToAddress(lease.Address), Ipv4.ToAddress(Gateway));
 
     /// <exception cref="InvalidOperationException">The bridge carries only IPv4.</exception>
     public IPAddress Ipv6Of(GatewayLease lease) => Ipv6!.Value.Counterpart(lease.Address, Subnet);
@@ -38,10 +49,17 @@ public sealed record GatewayLease(
     /// <summary>The container's endpoints that need egress; it ends with the last.</summary>
     public ImmutableSortedSet<EndpointId> Users { get; init; } = [Endpoint];
 
+    /// <summary>Null if the veth ends in the container.</summary>
+    public NatEndpoint? Nat { get; init; }
+
+    /// <summary>The lease was made before the container had a process, and lasts as long as its endpoint.</summary>
+    public bool IsOfEndpoint => Nat is not null && ProcessId == 0;
+
     public bool Equals(GatewayLease? other) =>
         other is not null
         && (Endpoint, ContainerId, Address, ProcessId, Namespace, IsBeside)
             == (other.Endpoint, other.ContainerId, other.Address, other.ProcessId, other.Namespace, other.IsBeside)
+        && Nat == other.Nat
         && Users.SetEquals(other.Users)
         && Ports.AsSpan().SequenceEqual(other.Ports.AsSpan());
 

@@ -26,6 +26,37 @@ public static class GatewayProblems
         Help = "With `meshnet.egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
     };
 
+    public static readonly ProblemType<(string host, string network)> OldHost = new(
+        "single-interface-host-outdated",
+        Severity.Notice,
+        "{host} runs a version before 0.5.0, so its containers on network {network} have two interfaces",
+        Remedy.Steps("Upgrade {host}, and restart those containers"))
+    {
+        Help = "Such a host ignores the option `single-interface`. Its containers still reach all others.",
+    };
+
+    public static readonly ProblemType<(string container, string port, string network)> PortMissesServer = new(
+        "published-port-misses-server",
+        Severity.Notice,
+        "container {container} listens on {port} only at its address on network {network}, but published ports arrive "
+            + "on another interface: listen at 0.0.0.0, or create the network with -o single-interface=true",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        MessageHasAdvice = true,
+        Help = "A server that binds its hostname, as Next.js does by default, listens only on `eth0`.",
+    };
+
+    public static readonly ProblemType<string> Ipv6Confined = new(
+        "ipv6-without-egress",
+        Severity.Notice,
+        "IPv6 cannot leave network {network}, because its containers' gateway bridge has none: create the network "
+            + "with -o single-interface=true",
+        Remedy.Inspect("meshnet network inspect {network}"))
+    {
+        MessageHasAdvice = true,
+        Help = "The setting `meshnet.egress.docker-gwbridge-ipv6-subnet` has the same effect on every network.",
+    };
+
     public static readonly ProblemType<NoValues> ForwardingOff = new(
         "ip-forwarding-off", Severity.Critical, "net.ipv4.ip_forward is 0, so no container can reach the outside", Remedy.Fix("sysctl -w net.ipv4.ip_forward=1"))
     {

@@ -8,6 +8,9 @@ public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing,
     /// <summary>A container's name need be unique only on its host.</summary>
     public bool SharesNames { get; init; }
 
+    /// <summary>A container has no interface on a gateway bridge, and sends everything to the network's gateway.</summary>
+    public bool SingleInterface { get; init; }
+
     /// <summary>Routed networks skip VXLAN too.</summary>
     public bool IsDirect => Mode != NetworkMode.Vxlan;
 
@@ -24,6 +27,7 @@ public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing,
         DriverOption.Encrypted.In(options) is { } encrypted ? encrypted == "true" : null)
     {
         SharesNames = DriverOption.Names.In(options) == "shared",
+        SingleInterface = DriverOption.SingleInterface.In(options) == "true",
     };
 }
 
@@ -84,8 +88,16 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
         NeedsGateway = true,
     };
 
+    public static readonly DriverOption SingleInterface = new(
+        "single-interface",
+        "meshnet.single-interface",
+        Flag,
+        "true or false",
+        "`true` gives containers only `eth0`, as on Docker's bridge. With `false`, the default, outbound traffic and "
+            + "ports use `eth1`.");
+
     public static readonly ImmutableArray<DriverOption> All =
-        [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names, Egress];
+        [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names, Egress, SingleInterface];
 
     /// <summary>Names the invalid part of a value that has several.</summary>
     public Func<string, string?> FindError { get; private init; } = _ => null;

@@ -70,6 +70,9 @@ public sealed record NetworkRecord(
     /// <summary>An endpoint's IP addresses: IPv4, IPv6 or one of each.</summary>
     public IEnumerable<IPAddress> AddressesOf(uint address) => new[] { HasIpv4 ? Ipv4.ToAddress(address) : null, Ipv6Of(address) }.OfType<IPAddress>();
 
+    /// <summary>The anycast gateway carries the containers' traffic with the outside.</summary>
+    public bool HasNatGateway => DriverOptions.SingleInterface && !Internal;
+
     public bool Overlaps(Block subnet) => Ipv4Subnets.All.Any(subnet.Overlaps);
 
     public bool Overlaps(NetworkRecord other) =>

@@ -26,6 +26,7 @@ public static class FeatureList
         DriverFeature.Overlays,
         GatewayFeature.Egress,
         GatewayFeature.Mtu,
+        GatewayFeature.Notices,
         DockerFeature.Containers,
         DnsFeature.Names,
         HostSubnetsFeature.Routes,

@@ -72,6 +72,12 @@ public static class DriverOptionRules
         {
             { Icc: false, AllowsSpoofing: true } =>
                 "-o icc=false is not possible with -o spoofing=allow: a container could bypass the allow rules by spoofing another's address. Leave one of them out",
+            { SingleInterface: true, AllowsSpoofing: true } when !isInternal =>
+                "-o single-interface is not possible with -o spoofing=allow: no host answers at the gateway's address "
+                + "there. Leave one of them out",
+            { SingleInterface: true, IsRouted: true } =>
+                "-o single-interface is not possible with -o mode=routed: its gateway does no NAT. Use mode=direct, "
+                + "or leave one of them out",
             { IsRouted: true } when isInternal =>
                 "-o mode=routed is not possible with --internal: it connects the network to the outside. Leave one of them out",
             { IsDirect: true, AllowsSpoofing: true } =>

@@ -15,6 +15,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     private static readonly Network s_internalBridge = new("m-bridge-internal", "10.91.1", IsMesh: false);
     private static readonly Network s_mesh = new("m-mesh", "10.92.0", IsMesh: true);
     private static readonly Network s_internalMesh = new("m-mesh-internal", "10.92.1", IsMesh: true);
+    private static readonly Network s_single = new("m-single", "10.93.0", IsMesh: true) { IsSingleInterface = true };
 
     /// <summary>Bridges whose names sort before and after those above, each with a server that shares an alias with theirs.</summary>
     private static readonly (string Name, string Alias)[] s_localBridges = [("a-local", "db"), ("z-local", "cache")];
@@ -26,7 +27,8 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     public Task Real_programs_answer_through_every_kind_of_port_as_on_the_bridge() => Compare(
         new ProgramCases(Lab, Node3).All,
         new("ingress", Node1, s_mesh, s_internalMesh) { Ingress = Node1 },
-        new("forwarded", Node1, s_mesh, s_internalMesh) { Ingress = Node2 });
+        new("forwarded", Node1, s_mesh, s_internalMesh) { Ingress = Node2 },
+        new("single-forwarded", Node1, s_single, s_internalMesh) { Ingress = Node2 });
 
     [Fact]
     public async Task With_our_gateway_a_running_container_keeps_egress_and_ports_until_it_leaves_its_last_network()
@@ -94,6 +96,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
             new("plugin", Node1, s_mesh, s_internalMesh),
             new("label", Node1, s_mesh, s_internalMesh, IsByLabel: true),
             new("gateway", Node2, s_mesh, s_internalMesh),
+            new("single", Node1, s_single, s_internalMesh),
             .. further,
         ];
         Site[] sites = [.. columns.Select((site, number) => site with { Number = number })];
@@ -156,10 +159,11 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
             s_bridge.Create(Node1),
             s_internalBridge.Create(Node1, "--internal"),
             s_mesh.Create(Node3),
+            s_single.Create(Node3),
             s_internalMesh.Create(Node3, "--internal"),
             .. s_localBridges.SelectMany(bridge => new[] { Node1, Node2 }.Select(host => CreateLocalBridge(host, bridge.Name, bridge.Alias))),
         ]);
-        await Task.WhenAll(Hosts.Select(host => Eventually.Becomes($"the networks on {host.Name}", host.Networks, networks => networks.Length == 2)));
+        await Task.WhenAll(Hosts.Select(host => Eventually.Becomes($"the networks on {host.Name}", host.Networks, networks => networks.Length == 3)));
     }
 
     private static async Task CreateLocalBridge(LabHost host, string name, string alias)

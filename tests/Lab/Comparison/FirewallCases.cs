@@ -21,6 +21,13 @@ internal sealed class FirewallCases(DockerLab lab)
         {
             Container client = await site.Container("plain");
             string source = await client.Run($"ip route get {Outside} | sed -n 's/.* src \\([0-9.]*\\).*/\\1/p'");
+            if (site.Network.IsSingleInterface)
+            {
+                // The host sees the container's address on the gateway bridge.
+                CommandResult map = await site.Host.InOverlay(site.Network.Name, "nft list map inet meshnet_nat ip_outward");
+                source = map.Output.Split($"{source} : ")[1].Split(',', ' ')[0];
+            }
+
             string get = $"curl -s -m 2 -o /dev/null {Outside} && echo open || echo closed";
             return $"{await client.Run(get)} {await Under(site, $"-s {source} -d {Outside}", [("-A", "DROP")], () => client.Run(get))}";
         }),

@@ -10,7 +10,9 @@ internal sealed record Network(string Name, string Prefix, bool IsMesh)
     /// <summary>The server reads a request here to its end, and answers "done" 75 s later.</summary>
     public const int SlowPort = 7000;
 
-    public bool HasTwoInterfaces => IsMesh;
+    public bool IsSingleInterface { get; init; }
+
+    public bool HasTwoInterfaces => IsMesh && !IsSingleInterface;
 
     public string Office => $"{Prefix}.253";
 
@@ -28,6 +30,7 @@ internal sealed record Network(string Name, string Prefix, bool IsMesh)
     public async Task Create(LabHost host, params string[] options)
     {
         string[] addresses = ["--subnet", $"{Prefix}.0/24", .. options];
+        addresses = IsSingleInterface ? [.. addresses, "-o", "single-interface=true"] : addresses;
         _ = (await (IsMesh ? host.CreateNetwork(Name, [.. addresses, "--aux-address", $"shop={Service}"]) : host.Docker(["network", "create", .. addresses, Name]))).Output;
         string slow = $"nc -ll -p {SlowPort} -e sh -c 'cat >/dev/null; sleep 75; echo done' &";
         await Task.WhenAll(

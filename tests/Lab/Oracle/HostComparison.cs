@@ -74,26 +74,36 @@ public static class HostComparison
         string[] devices = ["lo", Bridge, Vxlan, .. isDirect ? [Direct] : Array.Empty<string>(), .. isRouted ? [Routed] : Array.Empty<string>()];
         devices = HasFlowCache(state, network) ? [.. devices, FlowCache] : devices;
         devices = HasTunnel(state) ? [.. devices, TunnelVxlan] : devices;
+        MeshEndpoint[] translated = [.. Translated(state).Where(local => local.Network == network.Name)];
+        string[] natEnds = [.. translated.Select(local => $"nat{local.Id[..9]}")];
+        devices = [.. devices, .. natEnds];
         mtu += isDirect ? VxlanOverhead : state.EncryptedNetworks.Contains(network.Name) ? -WireGuardOverhead : 0;
         return
         [
             .. Sets("link", [.. devices, .. mesh.LocalsOf(network, node.Name).Select(local => local.Link)], overlay.Links.Select(link => link.Name)),
             .. Sets("FDB entry", remotes.Select(remote => $"{remote.Mac} to {vteps[remote.Node]}").Concat(Flood(remotes, vteps, overlay.Fdb)), overlay.Fdb),
-            .. Sets("neighbour", remotes.SelectMany(remote => remote.Addresses.Select(address => $"{address} is {remote.Mac}")), overlay.Neighbours),
+            .. Sets("neighbour", remotes.Concat(translated).SelectMany(remote => remote.Addresses.Select(address => $"{address} is {remote.Mac}")), overlay.Neighbours),
             .. Sets("way past VXLAN to", isDirect ? plain.Select(remote => remote.Mac) : [], overlay.Direct),
             // The bridge answers for the gateway, unless the host does. `ip route` shows only IPv4's.
             .. Sets(
                 "route",
                 isRouted || state.FreeNetworks.Contains(network.Name) || !network.Subnet.Contains('.', StringComparison.Ordinal)
                     ? []
-                    : [network.Subnet, .. network.FurtherSubnets],
+                    : [network.Subnet, .. network.FurtherSubnets, .. translated.Select(_ => "default")],
                 overlay.Routes),
             .. overlay.FastPath is null ? [] : FastPath(overlay, !state.HasFastPath || state.FreeNetworks.Contains(network.Name) ? null : mesh.LocalsOf(network, node.Name), plain),
-            .. overlay.Links.Where(link => link.Name != "lo").SelectMany(link => Link(link, link.Name is Vxlan or TunnelVxlan ? mtu + VxlanOverhead : mtu)),
+            .. overlay.Links.Where(link => link.Name != "lo" && !natEnds.Contains(link.Name)).SelectMany(link => Link(link, link.Name is Vxlan or TunnelVxlan ? mtu + VxlanOverhead : mtu)),
             .. overlay.Links.Where(link => link.Name == Vxlan && (link.Vni, link.Local) != (network.Vni, node.Vtep))
                 .Select(link => $"{Vxlan} has VNI {link.Vni} from {link.Local}, not {network.Vni} from {node.Vtep}"),
         ];
     }
+
+    private static IEnumerable<MeshEndpoint> Translated(HostState state) =>
+        from endpoint in state.Mesh.Endpoints
+        where state.NatNetworks.Contains(endpoint.Network)
+        join container in state.Containers on endpoint.Container equals container.Id
+        where container.Networks.ContainsKey(endpoint.Network) || container.UsesGateway
+        select endpoint;
 
     /// <summary>Where packets go, for each host that there is a path to.</summary>
     private static Dictionary<string, string> Vteps(HostState state) => state.Mesh.Nodes
@@ -208,6 +218,7 @@ public static class HostComparison
                where !container.IsOnBridge || ours.Contains($"mng{endpoint.Id[..9]}")
                select $"mng{endpoint.Id[..9]}",
         ];
+        leases = [.. leases.Union(Translated(state).Select(endpoint => $"mng{endpoint.Id[..9]}"))];
         bool lingers = ours.Contains(Gateway) && state.Tables.Contains(GatewayTable);
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
         string[] tables = [.. bridge.Length > 0 ? [GatewayTable, "bridge meshnet_gwbridge"] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];

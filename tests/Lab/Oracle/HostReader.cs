@@ -73,6 +73,8 @@ internal static class HostReader
             NamesOf(ours.Where(network => network.GetProperty("Options").TryGetProperty("encrypted", out _))))
         {
             ExposedAddresses = ExposedAddresses(Section("addresses")),
+            NatNetworks = NamesOf(ours.Where(network => !network.GetProperty("Internal").GetBoolean()
+                && Json.Text(network.GetProperty("Options"), "single-interface") == "true")),
             VpnAddresses = VpnAddresses(Section("addresses")),
             HasOwnGateway = Section("settings").Contains("gateway = meshnet", StringComparison.Ordinal),
             HasFastPath = !Section("settings").Contains("fast-path = off", StringComparison.Ordinal),

@@ -41,6 +41,7 @@ public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Ne
         [.. Json.Rows(fdb).Where(row => Json.Text(row, "dst").Length > 0).Select(row => $"{Json.Text(row, "mac")} to {VtepOf(row)}")],
         [
             .. Json.Rows(neighbours)
+                .Where(row => !Json.Text(row, "dev").StartsWith("nat", StringComparison.Ordinal))
                 .Where(row => row.GetProperty("state").EnumerateArray().Any(state => state.GetString() == "PERMANENT"))
                 .Select(row => $"{Json.Text(row, "dst")} is {Json.Text(row, "lladdr")}"),
         ],
@@ -92,6 +93,9 @@ public sealed record HostState(
 
     /// <summary>The addresses on TUN and WireGuard links. An underlay on such a link gets no flow cache.</summary>
     public string[] VpnAddresses { get; init; } = [];
+
+    /// <summary>The names of the single-interface networks that are not internal.</summary>
+    public IReadOnlySet<string> NatNetworks { get; init; } = new HashSet<string>();
 
     /// <summary>Its settings allow a fast path.</summary>
     public bool HasFastPath { get; init; }

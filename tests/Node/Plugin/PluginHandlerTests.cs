@@ -239,8 +239,6 @@ public sealed class PluginHandlerTests : PluginHandlerTest
         EndpointReference reference = new() { NetworkId = EngineNetwork, EndpointId = EngineEndpoint };
         await _handler.LeaveAsync(reference, None);
         Assert.Empty((await _handler.EndpointOperInfoAsync(reference, None)).Value);
-        await _handler.ProgramExternalConnectivityAsync(new(), None);
-        await _handler.RevokeExternalConnectivityAsync(reference, None);
         await _handler.DiscoverNewAsync(new(), None);
         await _handler.DiscoverDeleteAsync(new(), None);
         await _handler.FreeNetworkAsync(new(), None);

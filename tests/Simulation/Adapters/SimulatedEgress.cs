@@ -43,7 +43,7 @@ internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
     public string? FindContainerId(string sandboxPath) =>
         Running.FirstOrDefault(one => one.SandboxPath == sandboxPath)?.Id;
 
-    public SandboxLinks? FindLinks(string sandboxPath) => Running
+    public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints) => Running
         .Where(one => sandboxPath == one.SandboxPath || sandboxPath == $"/proc/{one.ProcessId}/ns/net")
         .Select(one => new SandboxLinks([new(one.ProcessId, "veth", IsIngress: false)], [], HasForeignGateway: false))
         .FirstOrDefault();

@@ -201,7 +201,7 @@ internal sealed class AttachRequestActor(
             return;
         }
 
-        Connect(first.Endpoint, published.Ports, then, reason =>
+        Connect(first, published.Ports, then, reason =>
         {
             if (published.Ports.IsEmpty)
             {
@@ -216,7 +216,7 @@ internal sealed class AttachRequestActor(
                 _problems.Add($"its ports are not published: {reason}: {repair}");
                 then();
             };
-            Connect(first.Endpoint, [], withoutPorts, _ =>
+            Connect(first, [], withoutPorts, _ =>
             {
                 _problems.Add($"the container has no egress: {reason}");
                 then();
@@ -224,8 +224,14 @@ internal sealed class AttachRequestActor(
         });
     }
 
-    private void Connect(EndpointId endpoint, ImmutableArray<PublishedPort> ports, Action then, Action<string> otherwise) => Ask<Acknowledged>(
-        mesh.Gateway, new ConnectGatewayBridge(endpoint, _container.Id, _processId, ports), _ => then(), otherwise);
+    private void Connect(EndpointBound first, ImmutableArray<PublishedPort> ports, Action then, Action<string> otherwise)
+    {
+        ConnectGatewayBridge request = new(first.Endpoint, _container.Id, _processId, ports)
+        {
+            Nat = NatEndpoint.Of(_view!, first),
+        };
+        Ask<Acknowledged>(mesh.Gateway, request, _ => then(), otherwise);
+    }
 
     private void Announce(Action then) => AskJoinHooks(
         mesh,

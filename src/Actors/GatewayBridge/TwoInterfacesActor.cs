@@ -1,0 +1,127 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Health;
+
+namespace MeshNet.Actors.GatewayBridge;
+
+/// <summary>Reads how a running container uses its interfaces.</summary>
+/// <exception cref="IOException">From every operation, when the container has ended.</exception>
+public interface IInterfaceReader : IBlockingAdapter
+{
+    /// <summary>Where the container's servers of one protocol listen.</summary>
+    ImmutableArray<IPEndPoint> Listeners(int processId, string protocol);
+
+    /// <summary>Whether the host has an IPv6 route to the internet, and the container has none.</summary>
+    bool LacksIpv6Route(int processId);
+}
+
+/// <summary>Reports what works on Docker's bridge, and fails only because a container has two interfaces.</summary>
+public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
+
+    private readonly IEngine _engine;
+    private readonly IInterfaceReader _reader;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ProblemReporter _problems = new(Context.System);
+
+    /// <summary>By container id. Published ports never change, so each container is inspected once.</summary>
+    private readonly SortedDictionary<string, ImmutableArray<PublishedPort>> _ports = new(StringComparer.Ordinal);
+    private LocalContainers _local = LocalContainers.None;
+    private bool _isInspecting;
+
+    public TwoInterfacesActor(IEngine engine, IInterfaceReader reader)
+    {
+        _engine = engine;
+        _reader = reader;
+        Receive<LocalContainers>(local => _local = local);
+        Receive<Inspected>(OnInspected);
+        Receive<Pass>(_ => Check());
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private IEnumerable<LocalContainer> Candidates => _local.All.Where(container =>
+        container is { ProcessId: > 0, HasExited: false }
+        && container.Networks.Any(network => !network.Internal)
+        && !container.Networks.Any(network => network.HasNatGateway));
+
+    protected override void PreStart()
+    {
+        LocalContainersActor.Subscribe(Context);
+        Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
+    }
+
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _problems.Clear();
+    }
+
+    /// <summary>One inspection follows the other, and the containers are examined after the last.</summary>
+    private void Check()
+    {
+        if (_isInspecting)
+        {
+            return;
+        }
+
+        if (Candidates.FirstOrDefault(container => !_ports.ContainsKey(container.Id)) is { Id: var id })
+        {
+            _isInspecting = true;
+            Await(
+                _engine.InspectContainerAsync(id, CancellationToken.None),
+                details => new Inspected(id, PublishedPorts.Read(details?.Ports ?? []).Ports, Error: null),
+                failure => new Inspected(id, [], failure.Message));
+            return;
+        }
+
+        Array.ForEach([.. _ports.Keys.Except(Candidates.Select(container => container.Id))], gone => _ports.Remove(gone));
+        _problems.Report([.. Candidates.SelectMany(Examine).DistinctBy(problem => problem.Key)]);
+    }
+
+    private void OnInspected(Inspected inspected)
+    {
+        _isInspecting = false;
+        if (inspected.Error is { } error)
+        {
+            _log.Debug("container {0}: its published ports are not known yet: {1}", inspected.Id, error);
+            return;
+        }
+
+        _ports[inspected.Id] = inspected.Ports;
+        Check();
+    }
+
+    private Problem[] Examine(LocalContainer container)
+    {
+        try
+        {
+            return [.. UnreachedPorts(container), .. ConfinedIpv6(container)];
+        }
+        catch (IOException ended)
+        {
+            _log.Debug("container {0}: {1}", container.Name, ended.Message);
+            return [];
+        }
+    }
+
+    private IEnumerable<Problem> UnreachedPorts(LocalContainer container) =>
+        from same in _ports[container.Id].GroupBy(port => port.Protocol)
+        let listeners = _reader.Listeners(container.ProcessId!.Value, same.Key)
+            .Where(socket => !IPAddress.IsLoopback(socket.Address))
+            .ToLookup(socket => socket.Port, socket => socket.Address)
+        from port in same
+        let addresses = listeners[port.ContainerPort]
+        from network in container.Networks
+        where addresses.Any() && addresses.All(address => network.Prefixes.Any(prefix => prefix.Contains(address)))
+        select GatewayProblems.PortMissesServer.Raise(
+            container.Name, (container.Name, $"{port.ContainerPort}/{port.Protocol}", network.Name));
+
+    private IEnumerable<Problem> ConfinedIpv6(LocalContainer container) =>
+        from network in container.Networks
+        where network is { Ipv6: not null, Internal: false } && _reader.LacksIpv6Route(container.ProcessId!.Value)
+        select GatewayProblems.Ipv6Confined.Raise(network.Name, network.Name);
+
+    private sealed record Inspected(string Id, ImmutableArray<PublishedPort> Ports, string? Error);
+}

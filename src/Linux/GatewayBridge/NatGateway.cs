@@ -1,0 +1,118 @@
+using MeshNet.Linux.Conntrack;
+using MeshNet.Linux.Containers;
+using MeshNet.Linux.Devices;
+using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Links;
+using MeshNet.Linux.Names;
+using MeshNet.Linux.Neighbours;
+using MeshNet.Linux.Nftables;
+using MeshNet.Linux.Plans;
+using MeshNet.Linux.Routes;
+
+namespace MeshNet.Linux.GatewayBridge;
+
+/// <summary>
+/// Connects the containers of single-interface networks to the gateway bridge. Each has its own veth from its overlay's
+/// namespace, so the host treats it like any other container (ADR 115).
+/// </summary>
+/// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
+public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
+{
+    private const uint RulePriority = 1000;
+
+    /// <summary>Makes or repairs one lease's veth, with its addresses and routes.</summary>
+    /// <param name="port">The host's end of the veth, if there is one.</param>
+    public void EnsureLink(GatewayLease lease, int bridge, Link? port, KernelResult result)
+    {
+        NatEndpoint nat = lease.Nat!;
+        using MountedNamespace? overlay = MountedNamespace.TryOpen(host.OverlayPath(nat.Network));
+        if (overlay is null)
+        {
+            // The network's last container has left, and its lease is about to end.
+            return;
+        }
+
+        string name = GatewayLinks.NatEndOf(lease.Endpoint);
+        new GatewayDevices(host).EnsureVeth(lease, bridge, port, overlay.Netlink, () => name, result);
+        (IPAddress Own, IPAddress Gateway)[] outside = [.. nat.Addresses.Select(one => plan.OutsideOf(lease, one))];
+        PlannedLink link = new(name)
+        {
+            Addresses = [.. outside.Select(one => PlannedLink.Alone(one.Own))],
+            Routes = [.. outside.SelectMany(one => RoutesOf(lease, one.Gateway))],
+        };
+        ImmutableArray<(string, string)> ipv6 = plan.HasIpv6(lease) ? InterfaceIpv6.On(name) : [InterfaceIpv6.Off(name)];
+        PlanDiffer.Apply(overlay.Netlink, result, new() { Links = [link], Sysctls = ipv6 });
+        EnsureNeighbours(overlay, name, outside.Select(one => (one.Gateway, GatewayDevices.MacOf(plan.Gateway))), result);
+        if (!lease.IsOfEndpoint && nat.Ipv4Address is { } inside)
+        {
+            using ContainerSide container = ContainerSide.Open(lease.ProcessId);
+            IPNetwork beyond = lease.IsBeside ? plan.Subnet.ToNetwork() : new(IPAddress.Any, 0);
+            Route route = new(beyond) { Gateway = inside.Gateway, Metric = GatewayContainer.DefaultRouteMetric };
+            PlanDiffer.Apply(container.Netlink, result, new() { Routes = [route] });
+        }
+    }
+
+    /// <summary>Makes a network's translations, routing rules and neighbours those of its leases.</summary>
+    public void EnsureNetwork(NetworkId network, KernelResult result)
+    {
+        using MountedNamespace? overlay = MountedNamespace.TryOpen(host.OverlayPath(network));
+        if (overlay?.Netlink.Links.Find(OverlayNames.Bridge) is null)
+        {
+            return;
+        }
+
+        (GatewayLease Lease, IPAddress Inside, IPAddress Outside)[] all =
+        [
+            .. from lease in plan.Leases.Values
+               where lease.Nat?.Network == network
+               from address in lease.Nat!.Addresses
+               select (lease, address.Own.Address, plan.OutsideOf(lease, address).Own),
+        ];
+        PolicyRule[] rules = [.. all.Select(one => RuleOf(one.Lease, one.Inside))];
+        IPAddress[] ended = [.. ListRules(overlay).Except(rules).Select(rule => rule.Source!.Value.BaseAddress)];
+        PlanDiffer.Apply(overlay.Netlink, result, new() { Rules = [.. rules], PrunesRule = IsOfLease });
+        NftablesTable table = new(NatRules.Table, [], NatRules.Body, overlay.Namespace);
+        result.Edited(table.Ensure(NatRules.Elements([.. all.Select(one => (one.Inside, one.Outside))])));
+        EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Lease.Nat!.Mac)), result);
+        ForgetFlows(overlay, ended);
+    }
+
+    private static bool IsOfLease(PolicyRule rule) => rule is { Priority: RulePriority, Source: not null };
+
+    private static IEnumerable<PolicyRule> ListRules(MountedNamespace overlay) =>
+        new[] { AddressFamily.InterNetwork, AddressFamily.InterNetworkV6 }
+            .SelectMany(overlay.Netlink.Rules.List)
+            .Where(IsOfLease);
+
+    private static PolicyRule RuleOf(GatewayLease lease, IPAddress inside) =>
+        new(inside.AddressFamily, RulePriority, lease.Address) { Source = PlannedLink.Alone(inside).Subnet };
+
+    /// <summary>The route in the main table is for the namespace's own packets, such as "fragmentation needed".</summary>
+    private static Route[] RoutesOf(GatewayLease lease, IPAddress gateway)
+    {
+        Route route = new(new(OverlayPlan.AnyAddressLike(gateway), 0)) { Gateway = gateway, OnLink = true };
+        return [route with { Table = lease.Address }, route with { Metric = lease.Address }];
+    }
+
+    /// <summary>The gateway's ARP requests would reach other hosts, where its MAC is another gateway's.</summary>
+    private static void EnsureNeighbours(
+        MountedNamespace overlay, string name, IEnumerable<(IPAddress Address, MacAddress Mac)> all, KernelResult result)
+    {
+        int link = overlay.Netlink.Links.Get(name).Index;
+        NeighbourEntry[] wanted = [.. all.Select(one => new NeighbourEntry(one.Address, one.Mac, IsPermanent: true))];
+        OverlayEdits edits = OverlayEdits.ForNeighbours(overlay.Netlink.Neighbours.List(link), wanted);
+        edits.Add(overlay.Netlink, link, result);
+        edits.Remove(overlay.Netlink, link, result);
+    }
+
+    /// <summary>A recreated container has the same address but another lease, and may use the same UDP ports.</summary>
+    private static void ForgetFlows(MountedNamespace overlay, IPAddress[] ended)
+    {
+        foreach (AddressFamily family in ended.Select(address => address.AddressFamily).Distinct())
+        {
+            using ConntrackOperations connections = ConntrackOperations.Open(overlay.Namespace);
+            connections.Delete(connections.List((protocol, _) => protocol == (byte)ProtocolType.Udp, family)
+                .Where(entry => ended.Contains(entry.Source) || ended.Contains(entry.Responder)));
+        }
+    }
+}

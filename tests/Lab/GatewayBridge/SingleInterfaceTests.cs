@@ -1,0 +1,127 @@
+using MeshNet.Lab.Tests.Nat;
+
+namespace MeshNet.Lab.Tests;
+
+/// <summary>What the comparison with Docker's bridge cannot show of single-interface networks.</summary>
+public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
+    : NatTest(sites), IClassFixture<SingleInterfaceTests.Sites>
+{
+    private const int Edge = 1;
+    private const int Home = 2;
+    private const string Whoami = "curl -sS -m 3 203.0.113.10/cgi-bin/address";
+
+    public sealed class Sites() : SharedNatLab(2, "--site", "home=2", "--underlay", "both");
+
+    [Fact]
+    public async Task One_interface_carries_everything_also_without_the_daemon()
+    {
+        await Create("solo", "-o", "encrypted");
+        string ports = $"meshnet.ingress={IngressFlows.Ports(8000)},8001:80";
+        await Serve(Home, "blog", "--network", "solo", "-l", ports);
+        await Serve(Edge, "wiki", "--network", "solo", "-p", "8002:80", "--add-host", "host.docker.internal:host-gateway");
+        await Serve(Edge, "mail", "--network", "none", "-l", "meshnet.network=solo", "-l", "meshnet.publish=8003:80");
+        await Answers(8001, "blog");
+        await Answers(8003, "mail");
+        await Nat.Fetches(Edge, "wiki", "blog");
+        using IngressFlows flows = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Home], "blog", 8000);
+        Assert.Equal("wiki", await Shell(Edge, "curl -sS -m 3 http://[::1]:8002"));
+
+        await Task.WhenAll(KillDaemon(Edge), KillDaemon(Home));
+        await Works();
+        await Task.WhenAll(Nat.Run("start", Edge, "meshnet"), Nat.Run("start", Home, "meshnet"));
+        await Shows(Edge, "meshnet status", "wiki 80/tcp -> ");
+        await Works();
+
+        async Task Works()
+        {
+            await flows.Carry();
+            await Answers(8002, "wiki");
+            Assert.Equal("wiki", await Shell(Edge, "docker exec wiki curl -sS -m 3 host.docker.internal:8002"));
+            foreach (string name in new[] { "wiki", "mail" })
+            {
+                Assert.Equal("eth0\nlo", await Shell(Edge, $"docker exec {name} ls /sys/class/net"));
+                Assert.Equal(Nat[Edge].Address, await Shell(Edge, $"docker exec {name} {Whoami}"));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Ports_are_reserved_and_follow_the_container_through_its_networks()
+    {
+        await Create("front");
+        await Create("back");
+        await Serve(Edge, "shop", "--network", "front", "-p", "8010:80");
+        await Serve(Edge, "next", "--network", "front", "-p", "8010-8011:80");
+        await Answers(8011, "next");
+        foreach (string network in new[] { "front", "bridge" })
+        {
+            (await Nat[Edge].Docker("run", "--rm", "--network", network, "-p", "8010:80", "lab", "true")).Complains("8010");
+        }
+
+        foreach (string step in new[] { "connect back", "disconnect front", "connect bridge", "disconnect back" })
+        {
+            await Shell(Edge, $"docker network {step} shop");
+            await Answers(8010, "shop");
+            Assert.Equal(Nat[Edge].Address, await Shell(Edge, $"docker exec shop {Whoami}"));
+        }
+    }
+
+    [Fact]
+    public async Task The_gateway_bypasses_no_policy_no_list_and_no_other_network()
+    {
+        await Create("guarded");
+        await Create("other");
+        await Serve(Home, "vault", "--network", "guarded", "-l", "meshnet.allow=from:friend");
+        await Serve(Home, "friend", "--network", "guarded", "-l", $"meshnet.egress=internet@{Nat[Edge].Name}");
+        await Nat.Fetches(Home, "friend", "vault");
+        string vault = await Nat[Home].AddressOf("vault", "guarded");
+        string detour = $"ip route add {vault} via $(ip route | grep default | cut -d' ' -f3); curl -sS -m 2 {vault}";
+        foreach (string network in new[] { "guarded", "other" })
+        {
+            CommandResult call = await Nat[Home].Docker(
+                "run", "--rm", "--network", network, "--cap-add", "NET_ADMIN", "lab", "sh", "-ec", detour);
+            call.Complains("curl: (");
+        }
+
+        await Shell(Home, $"docker run --rm --network other -l meshnet.egress=internet lab {Whoami}");
+        string refused = $"docker run --rm --network other -l meshnet.egress=none lab {Whoami}";
+        (await Nat[Home].Exec("sh", "-c", refused)).Complains("(7)");
+        await Nat.Set(Edge, "egress.exit-for = [internet]");
+        await Nat.Run("stop", Edge, "meshnet");
+        await Nat.Run("start", Edge, "meshnet");
+        await Shows(Home, $"docker exec friend {Whoami}", Nat[Edge].Address);
+    }
+
+    [Fact]
+    public async Task Ipv6_leaves_and_two_interfaces_get_notices()
+    {
+        await Shell(Edge, "sysctl -w net.ipv6.conf.all.forwarding=1");
+        await Create("six", "--ipv6");
+        await Nat.CreateNetwork(Edge, "two", "--ipv6");
+        Afterwards(() => Nat[Edge].Docker("rm", "-f", "named"));
+        await Shell(Edge, "docker run -d --name named --network two -p 8021:80 lab sh -c 'httpd -f -p $(hostname):80'");
+        await Serve(Edge, "chat", "--network", "six", "-p", "8020:80");
+
+        await Shell(Edge, "docker exec chat ping -c 1 -W 5 -s 3000 2001:db8:113::10");
+        Assert.Equal("chat", (await Nat.Lab.Outside("curl", "-sS", "-m", "5", "http://[2001:db8:205::10]:8020")).Output);
+        await Shows(Edge, "meshnet status", "container named listens on 80/tcp only at its address on network two");
+        await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
+    }
+
+    private Task Create(string name, params string[] options) =>
+        Nat.CreateNetwork(Edge, name, ["-o", "single-interface=true", .. options]);
+
+    private Task Serve(int host, string name, params string[] options)
+    {
+        Afterwards(() => Nat[host].Docker("rm", "-f", name));
+        return Nat.Serve(host, name, options);
+    }
+
+    private async Task<string> Shell(int host, string script) => (await Nat[host].Exec("sh", "-ec", script)).Output;
+
+    private Task<string> Shows(int host, string script, string text) => Eventually.Prints(
+        script, () => Nat[host].Exec("sh", "-c", script), all => all.Contains(text, StringComparison.Ordinal), NatLab.Timeout);
+
+    private Task<string> Answers(int port, string page) => Eventually.Prints(
+        $"port {port}", () => Nat.Lab.Outside("curl", "-sS", "-m", "3", $"{Nat[Edge].Address}:{port}"), got => got == page, NatLab.Timeout);
+}
