@@ -119,7 +119,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
 
             // The server that listens at its hostname is rightly reported.
             string[] statuses = await Task.WhenAll(Hosts.Select(host => host.Status()));
-            Assert.All(statuses, status => Assert.DoesNotMatch(@"problem: (?!ingress port 20.03/tcp does not work)", status));
+            Assert.All(statuses, status => Assert.DoesNotMatch(@"problem:(?! +ingress port 20.03/tcp does not work)", status));
             await FeaturesInUse.Stop(Node1, Node2);
             await ClusterOracle.Agrees(Hosts);
         }
