@@ -102,7 +102,10 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         await Shell(Edge, "docker run -d --name named --network two -p 8021:80 lab sh -c 'httpd -f -p $(hostname):80'");
         await Serve(Edge, "chat", "--network", "six", "-p", "8020:80");
 
-        await Shell(Edge, "docker exec chat ping -c 1 -W 5 -s 3000 2001:db8:113::10");
+        await Shell(Edge, "docker exec chat ping -c 1 -W 5 2001:db8:113::10");
+
+        // The first reply does not fit the overlay, and the gateway's "packet too big" must reach its sender.
+        await Shell(Edge, "docker exec chat ping -c 2 -W 5 -s 3000 2001:db8:113::10");
         Assert.Equal("chat", (await Nat.Lab.Outside("curl", "-sS", "-m", "5", "http://[2001:db8:205::10]:8020")).Output);
         await Shows(Edge, "meshnet status", "container named listens on 80/tcp only at its address on network two");
         await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
