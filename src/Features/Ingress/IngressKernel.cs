@@ -21,7 +21,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
     private ImmutableArray<string> _forwarded = [];
 
     /// <summary>What the rules were last written for.</summary>
-    private (ImmutableArray<IngressRoute> Routes, int[] Uplinks)? _written;
+    private (ImmutableArray<IngressRoute> Routes, string[] Uplinks)? _written;
 
     /// <summary>Ranges leave out these ports, which MeshNet binds only once it needs them.</summary>
     public ImmutableArray<int> OwnUdpPorts
@@ -47,7 +47,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
     {
         KernelResult result = new();
         ImmutableArray<IngressRoute> open = _ports.Follow(ProxyUnlessForwarding(routes), result);
-        int[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
+        string[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
         IngressContainer[] containers = [.. open.SelectMany(route => route.Containers).Distinct()];
         result.Try(KernelObject.Entry, "routes", () => _containers.EnsureRoutes(containers));
         if (!isIncremental && _written is { } last
@@ -75,7 +75,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         static IngressTarget Proxied(IngressTarget target) => target.IsHere ? target : target with { IsProxied = true };
     }
 
-    private void WriteRules(ImmutableArray<IngressRoute> open, int[] uplinks, bool isIncremental, KernelResult result)
+    private void WriteRules(ImmutableArray<IngressRoute> open, string[] uplinks, bool isIncremental, KernelResult result)
     {
         NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
         if (open.IsEmpty)
@@ -101,12 +101,12 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         result.TryEdit(KernelObject.Rules, ranges.Name, () => large.Length == 0 ? ranges.Delete() : ranges.Ensure());
     }
 
-    /// <summary>The indexes of the bridges that lead to other machines, such as br0. The rest lead to containers.</summary>
-    private int[] FindUplinkBridges()
+    /// <summary>The names of the bridges that lead to other machines, such as br0. The rest lead to containers.</summary>
+    private string[] FindUplinkBridges()
     {
         IReadOnlyList<Link> links = host.Netlink.Links.List();
         HashSet<int?> masters = [.. links.Where(port => !IsOfContainer(port)).Select(port => port.MasterIndex)];
-        return [.. links.Where(link => link.Kind == "bridge" && masters.Contains(link.Index)).Select(link => link.Index)];
+        return [.. links.Where(link => link.Kind == "bridge" && masters.Contains(link.Index)).Select(link => link.Name)];
 
         // On a host that is itself a container, the uplink is a veth too, but has a name such as eth0.
         static bool IsOfContainer(Link port) =>

@@ -41,7 +41,7 @@ internal sealed class Ipv6Ports(GatewayHost host, ImmutableArray<IPAddress> addr
     }
 
     /// <summary>Once written, the rules stay as long as any port does, because open connections need them.</summary>
-    public void Converge(ImmutableArray<IngressRoute> routes, int[] uplinks, bool isIncremental, KernelResult result)
+    public void Converge(ImmutableArray<IngressRoute> routes, string[] uplinks, bool isIncremental, KernelResult result)
     {
         NftablesTable table = new(IngressRules.Ipv6Table, [], IngressRules.Ipv6Body(routes, addresses, uplinks), host.Namespace);
         if (routes.All(route => route.Ipv6Targets.IsEmpty) && _forwarded.IsEmpty && table.Read() is null)

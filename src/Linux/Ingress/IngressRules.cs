@@ -37,8 +37,8 @@ public static class IngressRules
     /// itself, where the proxy handles it.
     /// </summary>
     /// <param name="addresses">Those at which the ports open; none for all.</param>
-    /// <param name="uplinks">The indexes of the bridges that lead to other machines.</param>
-    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params int[] uplinks) => $$"""
+    /// <param name="uplinks">The names of the bridges that lead to other machines.</param>
+    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => $$"""
         {{Forwarding([.. routes.Select(route => route with { Targets = Translated(route), ProxiedClients = [] })], TransitAddresses.V4, addresses, uplinks)}}
         chain output {
             type nat hook output priority {{HookPriority.IngressPort}}; policy accept;
@@ -56,7 +56,7 @@ public static class IngressRules
         """;
 
     /// <summary>The same for <see cref="IngressRoute.Ipv6Targets"/>. This host's own connections, and link-local ones, are proxied too.</summary>
-    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params int[] uplinks) => Forwarding(
+    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => Forwarding(
         [.. routes.Select(route => route with { Targets = route.Ipv6Targets, ProxiedClients = [s_linkLocal, .. route.ProxiedClients] })],
         TransitAddresses.V6,
         addresses,
@@ -65,7 +65,7 @@ public static class IngressRules
     /// <summary>The chains that both address families have.</summary>
     /// <param name="routes">With only the targets of that family.</param>
     private static string Forwarding(
-        IngressRoute[] routes, TransitAddresses family, ImmutableArray<IPAddress> addresses, int[] uplinks)
+        IngressRoute[] routes, TransitAddresses family, ImmutableArray<IPAddress> addresses, string[] uplinks)
     {
         string ip = family.Keyword;
         IEnumerable<IngressRoute> open = routes.Where(route => route.Exclusion is null);
@@ -84,7 +84,7 @@ public static class IngressRules
             chain prerouting {
                 type nat hook prerouting priority {{HookPriority.IngressPort}}; policy accept;
                 iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
-                meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iif != {uplink} "))}}accept
+                meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
             {{string.Concat(open.Select(RangeRules.SkipListeners))}}
                 {{Entry(addresses, ip)}}
             }

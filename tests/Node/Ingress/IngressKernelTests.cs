@@ -460,6 +460,9 @@ public sealed class IngressKernelTests : IDisposable
 
         Assert.True(_kernel.Reconcile([Here(0)]).IsUnchanged);
         Assert.Contains("br0", _world.Host.Execute("nft", "list table meshnet_ingress"), StringComparison.Ordinal);
+
+        // A saved ruleset is loaded at boot, before any of its links exist.
+        _world.Host.Execute("sh", "-ec", "nft list table meshnet_ingress | unshare --net nft -f -");
     }
 
     public void Dispose()
