@@ -126,7 +126,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Coalesce(Pass.Change);
     }
 
-    /// <summary>When a container leaves a network, or joins another driver's, Docker may change its gateway link.</summary>
+    /// <summary>
+    /// When a container leaves a network, or joins another driver's, Docker may change its gateway link.
+    /// </summary>
     private void OnEngineEvent(EngineEvent happened)
     {
         if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected

@@ -46,7 +46,9 @@ internal sealed class GatewayLeases
         };
     }
 
-    /// <summary>The ports of a request that its container does not publish through a single-interface network.</summary>
+    /// <summary>
+    /// The ports of a request that its container does not publish through a single-interface network.
+    /// </summary>
     public ImmutableArray<PublishedPort> Unpublished(ConnectGatewayBridge request)
     {
         PublishedPort[] published =
@@ -57,7 +59,9 @@ internal sealed class GatewayLeases
         return request.Ports.RemoveAll(wanted => published.Any(port => IsSettledFor(port, wanted)));
     }
 
-    /// <summary>Takes the request's ports from its container's other leases, since Docker has chosen this one.</summary>
+    /// <summary>
+    /// Takes the request's ports from its container's other leases, since Docker has chosen this one.
+    /// </summary>
     public void Withdraw(ConnectGatewayBridge request)
     {
         IEnumerable<GatewayLease> others = All.Values.Where(lease =>

@@ -76,7 +76,8 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
             return;
         }
 
-        Array.ForEach([.. _ports.Keys.Except(Candidates.Select(container => container.Id))], gone => _ports.Remove(gone));
+        string[] ended = [.. _ports.Keys.Except(Candidates.Select(container => container.Id))];
+        Array.ForEach(ended, gone => _ports.Remove(gone));
         _problems.Report([.. Candidates.SelectMany(Examine).DistinctBy(problem => problem.Key)]);
     }
 

@@ -150,7 +150,9 @@ internal sealed class JoinRequestActor(
                 }
             });
 
-    /// <summary>The hooks are asked again, so that the new link has its egress list before the container runs.</summary>
+    /// <summary>
+    /// The hooks are asked again, so that the new link has its egress list before the container runs.
+    /// </summary>
     private void ConnectGateway(MeshView view, EndpointBound created, LinkReady prepared)
     {
         SandboxJoined joined = new(prepared.InterfaceName, OwnGateway: false)
@@ -253,7 +255,9 @@ internal sealed class JoinRequestActor(
         };
     }
 
-    /// <summary>Any of a container's networks can publish its ports, so they are lost only if it has no other network.</summary>
+    /// <summary>
+    /// Any of a container's networks can publish its ports, so they are lost only if it has no other network.
+    /// </summary>
     private async Task<bool> CannotPublishAsync(string containerId) =>
         !join.Ports.IsEmpty
         && containerId.Length > 0

@@ -147,7 +147,9 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     public Task LeaveAsync(EndpointReference request, CancellationToken cancellationToken) =>
         calls.AskAsync<Acknowledged>(new LeaveSandbox(request.NetworkId, Endpoint(request.EndpointId)), cancellationToken);
 
-    /// <summary>Docker calls this for the endpoint that has the sandbox's gateway: one on a single-interface network.</summary>
+    /// <summary>
+    /// Docker calls this for the endpoint that has the sandbox's gateway: one on a single-interface network.
+    /// </summary>
     public Task ProgramExternalConnectivityAsync(ExternalConnectivityRequest request, CancellationToken cancellationToken)
     {
         IEnumerable<PublishedPort> ports = EndpointOptions.From(request.Options).PortMap.Select(Published);

@@ -249,7 +249,9 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
         }
     }
 
-    /// <summary>On a host without an IPv6 uplink, a network has IPv6 only for the traffic between its containers.</summary>
+    /// <summary>
+    /// On a host without an IPv6 uplink, a network has IPv6 only for the traffic between its containers.
+    /// </summary>
     private bool NeedsIpv6Forwarding(GatewayPlan plan) =>
         plan.Ipv6 is not null && (!plan.IsIpv6Automatic || GatewaySwitches.HasIpv6Uplink(_host.Netlink));
 

@@ -7,7 +7,9 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
-/// <summary>The containers that serve ingress ports, remembered so that their routes and rules can be removed.</summary>
+/// <summary>
+/// The containers that serve ingress ports, remembered so that their routes and rules can be removed.
+/// </summary>
 internal sealed class AttachedContainers(GatewayHost host)
 {
     private readonly Dictionary<string, Attached> _attached = [];

@@ -101,7 +101,9 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
         result.TryEdit(KernelObject.Rules, ranges.Name, () => large.Length == 0 ? ranges.Delete() : ranges.Ensure());
     }
 
-    /// <summary>The names of the bridges that lead to other machines, such as br0. The rest lead to containers.</summary>
+    /// <summary>
+    /// The names of the bridges that lead to other machines, such as br0. The rest lead to containers.
+    /// </summary>
     private string[] FindUplinkBridges()
     {
         IReadOnlyList<Link> links = host.Netlink.Links.List();

@@ -11,7 +11,9 @@ namespace MeshNet.Linux.Firewall;
 /// <param name="bridges">The subnets of the host's gateway bridges.</param>
 public sealed partial class IngressCoverage(Func<string, string[]?> rulesOf, params IPNetwork[] bridges)
 {
-    /// <summary>Has the aliases of local containers, and the addresses of the hosts to which ingress forwards.</summary>
+    /// <summary>
+    /// Has the aliases of local containers, and the addresses of the hosts to which ingress forwards.
+    /// </summary>
     public const string Destinations = "240.0.0.0/4";
 
     private const int CommandsMax = 4;

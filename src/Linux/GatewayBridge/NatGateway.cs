@@ -40,9 +40,11 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
             Addresses = [.. outside.Select(one => PlannedLink.Alone(one.Own))],
             Routes = [.. outside.SelectMany(one => RoutesOf(lease, one.Gateway))],
         };
-        ImmutableArray<(string, string)> ipv6 = plan.HasIpv6(lease) ? InterfaceIpv6.On(name) : [InterfaceIpv6.Off(name)];
+        ImmutableArray<(string, string)> ipv6 =
+            plan.HasIpv6(lease) ? InterfaceIpv6.On(name) : [InterfaceIpv6.Off(name)];
         PlanDiffer.Apply(overlay.Netlink, result, new() { Links = [link], Sysctls = ipv6 });
-        EnsureNeighbours(overlay, name, outside.Select(one => (one.Gateway, GatewayDevices.MacOf(plan.Gateway))), result);
+        MacAddress bridgeMac = GatewayDevices.MacOf(plan.Gateway);
+        EnsureNeighbours(overlay, name, outside.Select(one => (one.Gateway, bridgeMac)), result);
         if (!lease.IsOfEndpoint && nat.Ipv4Address is { } inside)
         {
             using ContainerSide container = ContainerSide.Open(lease.ProcessId);
@@ -87,7 +89,9 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
     private static PolicyRule RuleOf(GatewayLease lease, IPAddress inside) =>
         new(inside.AddressFamily, RulePriority, lease.Address) { Source = PlannedLink.Alone(inside).Subnet };
 
-    /// <summary>The route in the main table is for the namespace's own packets, such as "fragmentation needed".</summary>
+    /// <summary>
+    /// The route in the main table is for the namespace's own packets, such as "fragmentation needed".
+    /// </summary>
     private static Route[] RoutesOf(GatewayLease lease, IPAddress gateway)
     {
         Route route = new(new(OverlayPlan.AnyAddressLike(gateway), 0)) { Gateway = gateway, OnLink = true };
@@ -96,10 +100,10 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
 
     /// <summary>The gateway's ARP requests would reach other hosts, where its MAC is another gateway's.</summary>
     private static void EnsureNeighbours(
-        MountedNamespace overlay, string name, IEnumerable<(IPAddress Address, MacAddress Mac)> all, KernelResult result)
+        MountedNamespace overlay, string name, IEnumerable<(IPAddress Ip, MacAddress Mac)> all, KernelResult result)
     {
         int link = overlay.Netlink.Links.Get(name).Index;
-        NeighbourEntry[] wanted = [.. all.Select(one => new NeighbourEntry(one.Address, one.Mac, IsPermanent: true))];
+        NeighbourEntry[] wanted = [.. all.Select(one => new NeighbourEntry(one.Ip, one.Mac, IsPermanent: true))];
         OverlayEdits edits = OverlayEdits.ForNeighbours(overlay.Netlink.Neighbours.List(link), wanted);
         edits.Add(overlay.Netlink, link, result);
         edits.Remove(overlay.Netlink, link, result);

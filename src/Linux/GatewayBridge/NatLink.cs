@@ -32,7 +32,9 @@ public sealed record NatLink(GatewayLease Lease, Link Port, NatAddress Inside, I
             && own.Address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false });
         return new(subnet, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty)
         {
-            Ipv6 = ipv6 is null ? null : Ipv6Subnet.Containing(Ipv6Subnet.ToUnit(ipv6.Address), (byte)ipv6.PrefixLength),
+            Ipv6 = ipv6 is null
+                ? null
+                : Ipv6Subnet.Containing(Ipv6Subnet.ToUnit(ipv6.Address), (byte)ipv6.PrefixLength),
         };
     }
 }

@@ -16,7 +16,9 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside,
     private readonly IReadOnlyList<InterfaceAddress> _addresses = inside.Addresses.List();
     private readonly IReadOnlyList<Link> _links = inside.Links.List();
 
-    /// <summary>A VPN in the container may have replaced its default route, but leaves a gateway bridge's veth.</summary>
+    /// <summary>
+    /// A VPN in the container may have replaced its default route, but leaves a gateway bridge's veth.
+    /// </summary>
     /// <returns>Null if the container's outbound traffic does not pass this host's namespace.</returns>
     public ContainerEntry? Find(TransitAddresses family) => OutboundLinks(family)
         .Concat(_links.Where(IsOnGatewayBridge))

@@ -11,7 +11,9 @@ internal sealed class DeliveryRules(IngressRoute[] routes, TransitAddresses fami
 {
     private const int UsualTtl = 64;
 
-    /// <summary>Of two veths with one address, the older is about to be forgotten, and leads nowhere until then.</summary>
+    /// <summary>
+    /// Of two veths with one address, the older is about to be forgotten, and leads nowhere until then.
+    /// </summary>
     private readonly IngressVeth[] _veths =
     [
         .. routes.SelectMany(route => route.Containers)

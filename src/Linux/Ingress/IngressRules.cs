@@ -128,7 +128,9 @@ public static class IngressRules
     private static string ClosedHere(IngressRoute route, TransitAddresses family) =>
         $"{family.Keyword} daddr {family.Hosts} {PortOf(route)} ct state new drop\n";
 
-    /// <summary>An ingress link carries only replies. The transit table makes those for other hosts forwardable.</summary>
+    /// <summary>
+    /// An ingress link carries only replies. The transit table makes those for other hosts forwardable.
+    /// </summary>
     private static string LinkChains(IngressRoute[] routes, TransitAddresses family) =>
         routes.SelectMany(route => route.Containers).All(container => container.OnLink is null) ? "" : $$"""
             {{UdpSources(routes, family)}}

@@ -35,5 +35,6 @@ public sealed class SavedRulesets(params ImmutableArray<string> files)
         }
     }
 
-    private static bool BeginsOurTable(string line) => line.StartsWith("table netdev meshnet_", StringComparison.Ordinal);
+    private static bool BeginsOurTable(string line) =>
+        line.StartsWith("table netdev meshnet_", StringComparison.Ordinal);
 }

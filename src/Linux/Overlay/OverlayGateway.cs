@@ -31,7 +31,9 @@ public static class OverlayGateway
         ("bridge/bridge-nf-call-ip6tables", "0"),
     ];
 
-    /// <summary>Keeps a forwarding gateway from routing between containers, which would bypass their policies.</summary>
+    /// <summary>
+    /// Keeps a forwarding gateway from routing between containers, which would bypass their policies.
+    /// </summary>
     internal static string Guard(IEnumerable<SubnetAddress> gateways) => $$"""
         chain input {
             type filter hook input priority filter; policy accept;

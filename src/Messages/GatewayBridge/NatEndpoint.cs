@@ -1,8 +1,8 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// A container's endpoint on a single-interface network. Its veth to the gateway bridge ends in the overlay's namespace,
-/// which translates between these addresses and those of its lease (ADR 115).
+/// A container's endpoint on a single-interface network. Its veth to the gateway bridge ends in the overlay's
+/// namespace, which translates between these addresses and those of its lease (ADR 115).
 /// </summary>
 /// <param name="Addresses">One for each family that the network has.</param>
 public sealed record NatEndpoint(NetworkId Network, MacAddress Mac, ValueArray<NatAddress> Addresses)
