@@ -226,6 +226,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
                 OverlayNames.Vxlan => true,
                 OverlayNames.FlowCachePort => hasFlowCache,
                 OverlayNames.GatewayPort => false,
+                _ when OverlayNames.IsNatEnd(link) => false,
                 _ => link.Kind == "veth" && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix),
             })
             .OrderBy(link => link.Name != OverlayNames.FlowCachePort),

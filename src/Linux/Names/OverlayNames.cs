@@ -82,6 +82,9 @@ public static class OverlayNames
     /// <summary>True for the bridge port of a container.</summary>
     public static bool IsPort(Link link) => link.Kind == "veth" && OverlayLinks.IsName(link.Name);
 
+    /// <summary>True for a container's veth to the gateway bridge, in an overlay's namespace.</summary>
+    public static bool IsNatEnd(Link link) => IsOurs(link, GatewayLinks.NatEndPrefix);
+
     /// <summary>True for a route that MeshNet made, or that the kernel made for an address of ours.</summary>
     /// <param name="links">The host's links, by index.</param>
     public static bool IsOurs(Route route, IReadOnlyDictionary<int, Link> links)

@@ -247,6 +247,7 @@ public sealed class OverlayNetwork : IDisposable
         {
             return _hidden?.Netlink.Links.Find(linkIndex) is { } link
                 && OverlayNames.IsOurs(link, OverlayNames.LinkPrefix)
+                && !OverlayNames.IsNatEnd(link)
                 && (link.Name == OverlayNames.FlowCachePort
                     ? !link.HasCarrier
                     : !link.IsUp || (link.Name != OverlayNames.Bridge && link.MasterIndex != _bridgeIndex) || link is { Name: OverlayNames.TunnelVxlan, IsIsolated: false });
@@ -315,7 +316,7 @@ public sealed class OverlayNetwork : IDisposable
         {
             return Plan is { } plan && happened switch
             {
-                NetworkEvent.LinkDeleted gone => !OverlayNames.IsOurs(gone.Link, GatewayLinks.NatEndPrefix),
+                NetworkEvent.LinkDeleted gone => !OverlayNames.IsNatEnd(gone.Link),
                 NetworkEvent.EventsLost or NetworkEvent.GroupsChanged => true,
 
                 // Check the link's current state: the event may describe an intermediate one.

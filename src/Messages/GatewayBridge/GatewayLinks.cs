@@ -11,7 +11,7 @@ public static class GatewayLinks
 
     public const string Prefix = "mng";
 
-    public const string NatEndPrefix = "nat";
+    public const string NatEndPrefix = "mnn";
 
     /// <summary>The host's end of a container's veth: "mng" and the first nine digits of the endpoint's id.</summary>
     public static string NameOf(EndpointId endpoint) => OverlayLinks.NameOf(endpoint, Prefix);

@@ -75,7 +75,7 @@ public static class HostComparison
         devices = HasFlowCache(state, network) ? [.. devices, FlowCache] : devices;
         devices = HasTunnel(state) ? [.. devices, TunnelVxlan] : devices;
         MeshEndpoint[] translated = [.. Translated(state).Where(local => local.Network == network.Name)];
-        string[] natEnds = [.. translated.Select(local => $"nat{local.Id[..9]}")];
+        string[] natEnds = [.. translated.Select(local => $"mnn{local.Id[..9]}")];
         devices = [.. devices, .. natEnds];
         mtu += isDirect ? VxlanOverhead : state.EncryptedNetworks.Contains(network.Name) ? -WireGuardOverhead : 0;
         return

@@ -41,7 +41,7 @@ public sealed record KernelOverlay(KernelLink[] Links, string[] Fdb, string[] Ne
         [.. Json.Rows(fdb).Where(row => Json.Text(row, "dst").Length > 0).Select(row => $"{Json.Text(row, "mac")} to {VtepOf(row)}")],
         [
             .. Json.Rows(neighbours)
-                .Where(row => !Json.Text(row, "dev").StartsWith("nat", StringComparison.Ordinal))
+                .Where(row => !Json.Text(row, "dev").StartsWith("mnn", StringComparison.Ordinal))
                 .Where(row => row.GetProperty("state").EnumerateArray().Any(state => state.GetString() == "PERMANENT"))
                 .Select(row => $"{Json.Text(row, "dst")} is {Json.Text(row, "lladdr")}"),
         ],
