@@ -260,6 +260,11 @@ public sealed class GossipActorTests : ActorTestKit
         PoolGranted pool = Ask<PoolGranted>(new RequestPool(subnet, "", NoPairs, V6: false));
         Ask<NetworkBound>(new BindNetwork("engine-demo", pool.Subnet, pool.Gateway, false, NoPairs));
         Ask<NetworkBound>(new NameNetwork("engine-demo", "demo", NoPairs, NetworkTraits.None));
+
+        // Only a network's first address costs a sync, which tells the other hosts that the network is in use.
+        int commits = _store.Commits;
+        Ask<AddressGranted>(new RequestAddress(pool.PoolId, null, ForGateway: false));
+        Assert.Equal(commits + 1, _store.Commits);
         return pool;
     }
 

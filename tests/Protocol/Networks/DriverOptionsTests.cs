@@ -55,7 +55,7 @@ public sealed class DriverOptionsTests
     [InlineData("spoofing", "yes", "allow or deny")]
     [InlineData("endpoint-mode", "vip", "dnsrr or one")]
     [InlineData("mode", "host-gw", "vxlan, direct or routed")]
-    [InlineData("egress", "internet, example.com", "the entry 'example.com' is invalid: give none, or")]
+    [InlineData("egress", "internet, 10.0.0.0/33", "the entry '10.0.0.0/33' is invalid: give none, or")]
     public void An_option_that_cannot_be_kept_is_refused_with_what_to_do(string name, string value, string words) =>
         Assert.Contains(words, DriverOptionRules.Check(Of((name, value))), StringComparison.Ordinal);
 
