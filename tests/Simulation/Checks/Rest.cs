@@ -213,6 +213,12 @@ internal sealed class Rest(World world)
             .Where(engine => view.Bindings.GetValueOrDefault(engine.Id) == network.Id && !engine.Attachments.IsEmpty)
             .Any(engine => Reports(host, DockerProblems.NetworkNotEvicted.Code, engine.Name));
 
+    /// <summary>Such a network is a copy of the one in whose place it was served, not of the one with its name.</summary>
+    private static bool IsOfAnotherName(Host host, MeshView view, EngineNetwork engine) =>
+        view.Networks.GetValueOrDefault(view.Bindings.GetValueOrDefault(engine.Id)) is { } bound
+        && bound.Record.Name != engine.Name
+        && IsTakenByAnotherName(host, view, bound);
+
     /// <summary>The loser of a name conflict keeps its containers (R16), and is no second copy of the winner.</summary>
     private static bool IsLoserInUse(MeshView view, EngineNetwork engine) =>
         !engine.Attachments.IsEmpty
@@ -232,7 +238,7 @@ internal sealed class Rest(World world)
             isInTheWay |= IsTakenByAnotherName(host, view, network);
 
             // A reported redefinition takes no containers, and stays beside an old copy that has some.
-            bool isSurplus = named.Count(engine => !IsLoserInUse(view, engine)) > 1
+            bool isSurplus = named.Count(one => !IsLoserInUse(view, one) && !IsOfAnotherName(host, view, one)) > 1
                 && named.Any(engine => engine.Attachments.IsEmpty && (view.Bindings.ContainsKey(engine.Id) || !IsRedefined(host, engine.Name)));
             if (isSurplus || (!isMirrored && !isInTheWay))
             {
