@@ -68,6 +68,10 @@ public static class ProblemRegistry
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
         // Their remedy is to restart a container, which then gets no address and stays down.
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
+        new(MeshProblems.Removed, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing]),
+        new(DockerProblems.CutOff, [LabelProblems.IngressWithoutNetwork]) { IsPerSubject = true },
+        // A removed host no longer hears how these go on.
+        new(MeshProblems.Removed, [EpochProblems.RemovalPending, KeyProblems.HostsAway]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut, KeyProblems.HostLockedOut]),
         new(MeshProblems.LeaveUnfinished, RefusedByMesh),
         new(MeshProblems.StoreUnwritable, RefusedByMesh),

@@ -48,6 +48,14 @@ public sealed class ProblemFilterTests : IDisposable
         Assert.Equal(Severity.Critical, Assert.Single(ProblemFilter.Shown(board, [])).Type.Severity);
     }
 
+    [Fact]
+    public void A_removed_host_does_not_advise_a_restart_that_would_fail()
+    {
+        Problem cutOff = (DockerProblems.CutOff with { Delay = TimeSpan.Zero }).Raise("web", ("web", "demo"));
+
+        Assert.Equal(["host-removed "], Shown(MeshProblems.Removed.Raise("", "it was removed"), cutOff));
+    }
+
     /// <summary>Two problems that hide each other would leave the status empty.</summary>
     [Fact]
     public void No_problem_explains_itself()
