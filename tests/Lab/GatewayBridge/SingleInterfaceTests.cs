@@ -99,7 +99,10 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         await Create("six", "--ipv6");
         await Nat.CreateNetwork(Edge, "two", "--ipv6");
         Afterwards(() => Nat[Edge].Docker("rm", "-f", "named"));
-        await Shell(Edge, "docker run -d --name named --network two -p 8021:80 lab sh -c 'httpd -f -p $(hostname):80'");
+
+        // BusyBox's httpd binds only to a numeric address.
+        const string AtHostname = "set -- $(hostname -i); httpd -f -p $1:80";
+        await Shell(Edge, $"docker run -d --name named --network two -p 8021:80 lab sh -c '{AtHostname}'");
         await Serve(Edge, "chat", "--network", "six", "-p", "8020:80");
 
         await Shell(Edge, "docker exec chat ping -c 1 -W 5 2001:db8:113::10");
