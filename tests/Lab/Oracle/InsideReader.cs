@@ -9,9 +9,8 @@ internal static class InsideReader
     private const int ContainersMax = 20;
 
     private const string Script = """
-        names=$1; shift
         while [ $# -gt 0 ]; do
-          id=$1 pid=$2; shift 2
+          id=$1 pid=$2 names=$3; shift 3
           echo "@@ $id"
           nsenter --target "$pid" --net sh -c 'ip -j address; echo "@@"; ip -j route; echo "@@"; ip -6 -j route; echo "@@"; nft list tables; echo "@@"'
           nsenter --target "$pid" --net dig @127.0.0.11 +noall +answer +time=2 +tries=2 $names || true
@@ -31,15 +30,15 @@ internal static class InsideReader
         int step = (all.Count + ContainersMax - 1) / ContainersMax;
         List<MeshEndpoint> locals = all.Where((_, index) => index % step == 0).ToList();
 
-        string names = string.Join(' ', mesh.Endpoints.SelectMany(endpoint => endpoint.Addresses.Select(address => $"{NameOf(state, endpoint)} {TypeOf(address)}")).Distinct());
         List<string> arguments = [];
-        foreach (string container in locals.Select(local => local.Container).Distinct())
+        foreach (IGrouping<string, MeshEndpoint> container in locals.GroupBy(local => local.Container))
         {
-            arguments.Add(container);
-            arguments.Add(await ProcessOf(host, container));
+            arguments.Add(container.Key);
+            arguments.Add(await ProcessOf(host, container.Key));
+            arguments.Add(Queries(state, [.. container.Select(local => local.Network)]));
         }
 
-        string printed = (await host.Exec(["sh", "-c", Script, "-", names, .. arguments])).Output;
+        string printed = (await host.Exec(["sh", "-c", Script, "-", .. arguments])).Output;
         Dictionary<string, string> containers = $"\n{printed}".Split("\n@@ ", StringSplitOptions.RemoveEmptyEntries).Select(text => text.Split('\n', 2))
             // Of one that ended meanwhile nothing is printed but its id.
             .ToDictionary(section => section[0].Trim(), section => section.ElementAtOrDefault(1) ?? "");
@@ -48,6 +47,17 @@ internal static class InsideReader
             .. locals.SelectMany(local => Inside(state, local, containers[local.Container])
                 .Select(text => $"{state.Host}, container {local.Name}: {text}")),
         ];
+    }
+
+    /// <summary>Other networks' names would go to the container's own DNS server, which may never answer.</summary>
+    private static string Queries(HostState state, string[] networks)
+    {
+        IEnumerable<string> queries =
+            from endpoint in state.Mesh.Endpoints
+            where networks.Contains(endpoint.Network)
+            from address in endpoint.Addresses
+            select $"{NameOf(state, endpoint)} {TypeOf(address)}";
+        return string.Join(' ', queries.Distinct());
     }
 
     /// <summary>The container's first process as its host sees it; 0 once it has none.</summary>
