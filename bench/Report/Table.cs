@@ -15,6 +15,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
     private const string Store = "Docker's overlay with etcd";
     private const string Noop = "a driver that does nothing";
     private const string MeshNet = "**MeshNet**";
+    private const string Single = $"{MeshNet}, single interface";
 
     public static Table Packets { get; } = new(
         "Packets between two hosts",
@@ -28,10 +29,15 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
             new("oldkernel", $"{MeshNet}, as on Linux 6.1"),
             new("vxlan", "bare VXLAN, on the same hosts"),
             new("meshnet", MeshNet),
+            new("single", Single),
             new("direct", $"{MeshNet}, `-o mode=direct`"),
             new("encrypted", $"{MeshNet}, `-o encrypted=true`"),
             new("wireguard", "bare WireGuard"),
             new("nebula", "Nebula"),
+            new("bridgein", $"{Bridge}, `-p`"),
+            new("singlein", $"{Single}, `-p`"),
+            new("bridgeout", $"{Bridge}, outbound"),
+            new("singleout", $"{Single}, outbound"),
             new("vip", $"{MeshNet}, virtual IP"),
             new("policy", $"{MeshNet}, policy"),
         ],
@@ -54,6 +60,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
             new("etcd", Store),
             new("noop", Noop),
             new("meshnet", MeshNet),
+            new("single", Single),
             new("noopgateway", $"{Noop}, no `docker_gwbridge`"),
             new("gateway", $"{MeshNet}, `gateway = meshnet`"),
         ],

@@ -2,7 +2,7 @@
 
 # The own gateway is a setting of the hosts, so its rows cannot take turns with the others.
 measure_containers() {
-  local rows targets='none|bridge|noop|meshnet'
+  local rows targets='none|bridge|noop|meshnet|single'
   mapfile -t rows < <(due "${container_rows[@]}" | grep -v gateway)
   measure_runs "${rows[@]}"
   measure_bursts "${rows[@]}"
@@ -22,13 +22,14 @@ measure_runs() {
   local row turn rows=("$@")
   for turn in {1..11}; do
     for row in $(shuf -e "${rows[@]}"); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
-    if [ "$turn" = 5 ]; then mapfile -t rows < <(targets='none|noop|meshnet|noopgateway|gateway' judged "$@"); fi
+    if [ "$turn" = 5 ]; then mapfile -t rows < <(targets='none|bridge|single|noop.*|meshnet|gateway' judged "$@"); fi
   done
 }
 
 # measure_bursts ROWS...: one burst varies by a fifth, so MeshNet takes several turns with the driver that does nothing, beside the sample that every row gets.
 measure_bursts() {
   local row count
+  is_wanted noop "$only" || return 0
   for count in 8 8 8 8 8 8 8 8 32 32; do
     for row in $(targets='none|noop|meshnet' judged "$@" | shuf); do choose_hosts "$row" && timed "$row" "run$count" run_at_once "$row" "$count"; done
   done

@@ -1,7 +1,10 @@
 # What packets between two hosts cost: iperf3, sockperf and ab from the near host's place of a row to the far one's.
 
 # The hosts' own programs listen beside the ports that the bridge publishes.
-port_of() { case $1 in underlay) echo 5200 ;; wireguard) echo 5202 ;; nebula) echo 5203 ;; *) echo 5201 ;; esac; }
+declare -A own_ports=(
+  [underlay]=5200 [wireguard]=5202 [nebula]=5203 [bridgein]=5204 [bridgeout]=5205 [singlein]=5206 [singleout]=5207
+)
+port_of() { echo "${own_ports[$1]:-5201}"; }
 web_port_of() { echo $(($(port_of "$1") + 200)); }
 
 # Each end has a processor of its own, as on real hosts. Left to the scheduler they share one now and then, and a row has two speeds.
@@ -28,7 +31,7 @@ flow() { at_near "$1" iperf3 --client "${address[$1]}" --port "$(port_of "$1")" 
 
 # Column by column, so that what is compared is seconds apart. Rows that are judged get more samples.
 measure_packets() {
-  local row rows targets='underlay|swarm|etcd|oldkernel|vxlan|meshnet|direct|encrypted|wireguard'
+  local row rows targets='underlay|swarm|etcd|oldkernel|vxlan|meshnet|direct|encrypted|wireguard|single.*|bridge(in|out)'
   mapfile -t rows < <(due "${packet_rows[@]}")
   tunnels_alone measure_flow "${rows[@]}"
   # shellcheck disable=SC2046 # one word a row
@@ -80,7 +83,7 @@ measure_small() { iperf_in_turns small 0.02 '.end.sum | (.packets - .lost_packet
 
 # Each connection has one request and an empty answer, and eight are open at a time. The rows take turns. One with a failed request has no figure.
 measure_connections() {
-  local row rows clients=() targets='underlay|swarm|etcd|oldkernel|vxlan|meshnet|vip|policy'
+  local row rows clients=() targets='underlay|swarm|etcd|oldkernel|vxlan|meshnet|vip|policy|single.*|bridge(in|out)'
   mapfile -t rows < <(due "${packet_rows[@]}" "${connection_rows[@]}")
   for row in "${rows[@]}"; do
     # Without -n after it, -t ends at 50,000 requests.

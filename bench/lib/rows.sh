@@ -6,10 +6,15 @@ describe_rows() {
   cat <<'TXT'
                   bridge      a bridge of Docker's on each host, and published ports
                   routes      a bridge on each host, and routes between them, as flannel's host-gw makes them
-                  swarm       Swarm's attachable overlay
+                  swarm       Swarm's attachable overlay, on three hosts of its own
                   etcd        Docker's overlay with etcd, on two hosts of its own: engines with a store have no swarm
                   bridged     MeshNet with all packets on the bridge, as with driver.fast-path = off
                   meshnet     MeshNet as it is
+                  single      MeshNet with -o single-interface=true
+                  singlein    from a host to a port that such a container publishes
+                  singleout   from such a container to another host
+                  bridgein    as singlein, with a container on Docker's bridge
+                  bridgeout   as singleout, with a container on Docker's bridge
                   oldkernel   MeshNet with only what Linux 6.1 can use, on two hosts of its own
                   vxlan       its floor: a VXLAN device in each container, behind the same hosts' rules
                   direct      MeshNet with -o mode=direct
@@ -32,9 +37,12 @@ choose_rows() {
   [[ $1 =~ ^([a-z]+(,[a-z]+)*)?$ ]] || die "--only '$1': put commas between some of" $known
   for row in ${1//,/ }; do grep -qx "$row" <<<"$known" || die "'$row' is not a row: use some of" $known; done
   packet_rows=(underlay) connection_rows=() container_rows=()
-  for row in bridge routes swarm etcd bridged oldkernel vxlan meshnet direct encrypted wireguard nebula; do if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi; done
+  for row in bridge routes swarm etcd bridged oldkernel vxlan meshnet single direct encrypted wireguard nebula \
+    {bridge,single}{in,out}; do
+    if is_wanted "$row" "$1"; then packet_rows+=("$row"); fi
+  done
   for row in vip policy; do if is_wanted "$row" "$1"; then connection_rows+=("$row"); fi; done
-  for row in bridge swarm etcd noop meshnet noopgateway gateway; do if is_wanted "$row" "$1"; then container_rows+=("$row"); fi; done
+  for row in bridge swarm etcd noop meshnet single noopgateway gateway; do if is_wanted "$row" "$1"; then container_rows+=("$row"); fi; done
   if [ ${#container_rows[@]} != 0 ]; then container_rows=(none "${container_rows[@]}"); fi
 }
 
@@ -51,6 +59,7 @@ wants_old_kernel() { is_wanted oldkernel "$only" || is_wanted vxlan "$only"; }
 count_hosts() {
   local count=3
   if is_wanted etcd "$only"; then count=$((count + 2)); fi
+  if is_wanted swarm "$only"; then count=$((count + 3)); fi
   if wants_old_kernel; then count=$((count + 2)); fi
   echo "$count"
 }
@@ -59,6 +68,7 @@ count_hosts() {
 choose_hosts() {
   case $1 in
     etcd) row_hosts=(4 5) ;;
+    swarm) if is_wanted etcd "$only"; then row_hosts=(6 7 8); else row_hosts=(4 5 6); fi ;;
     oldkernel | vxlan) row_hosts=($((hosts - 1)) "$hosts") ;;
     *) row_hosts=(1 2 3) ;;
   esac
@@ -74,6 +84,7 @@ declare -A creation=(
   [meshnet]='-d meshnet --ipam-driver meshnet'
 )
 for row in bridged oldkernel gateway; do creation[$row]=${creation[meshnet]}; done
+for row in single{,in,out}; do creation[$row]="${creation[meshnet]} -o single-interface=true"; done
 creation[direct]="${creation[meshnet]} -o mode=direct"
 creation[encrypted]="${creation[meshnet]} -o encrypted=true"
 creation[vip]="${creation[meshnet]} --subnet 192.168.223.0/24 --aux-address vip2=192.168.223.200"
@@ -83,6 +94,7 @@ make_rows() {
   local row from=$EPOCHREALTIME
   # Its hosts leave the mesh before that has networks: an engine that starts with one waits for its driver.
   if is_wanted etcd "$only"; then share_store; fi
+  if is_wanted swarm "$only"; then make_swarm; fi
   if wants_old_kernel; then imitate_old_kernel; fi
   for row in $(printf '%s\n' "${packet_rows[@]}" "${connection_rows[@]}" "${container_rows[@]}" | sort -u); do make_row "$row"; done
   report "made the networks" "$from"
@@ -99,6 +111,10 @@ make_row() {
       populate bridge -p 5201:5201 -p 5201:5201/udp -p 5301:5301/udp -p 5401:5401
       address[bridge]=$(host_address 2)
       ;;
+    bridgein | bridgeout)
+      for host in 1 2; do docker_on $host network create "bench-$1" >/dev/null; done
+      populate_one_end "$1"
+      ;;
     routes)
       row_hosts=(1 2)
       make_routes
@@ -110,7 +126,6 @@ make_row() {
     noop) make_noop_driver noop 192.168.224 5501 false ;;
     noopgateway) make_noop_driver noopgateway 192.168.225 5502 true ;;
     *)
-      if [ "$1" = swarm ]; then make_swarm; fi
       if ! share_network "$1"; then
         if [[ $1 != @(encrypted|etcd) ]]; then has_gaps=yes; fi
         mapfile -t packet_rows < <(printf '%s\n' "${packet_rows[@]}" | grep -vx "$1")
@@ -128,6 +143,7 @@ populate_shared() {
     gateway) with_own_gateway populate gateway ;;
     bridged) populate bridged; keep_on_bridge ;;
     oldkernel) populate oldkernel; check_old_kernel ;;
+    singlein | singleout) populate_one_end "$1" ;;
     vip) populate vip; address[vip]=192.168.223.200 ;;
     policy) populate policy --label "meshnet.allow=from:policy1 tcp/$(web_port_of policy)" ;;
     *) populate "$1" ;;
@@ -151,6 +167,22 @@ populate() {
   address[$row]=$(docker_on $far inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$row$far")
 }
 
+# populate_one_end ROW: the row's other end is a host itself.
+populate_one_end() {
+  local port web
+  port=$(port_of "$1")
+  web=$(web_port_of "$1")
+  row_hosts=(1 2)
+  if [[ $1 = *in ]]; then
+    populate "$1" -p "$port:$port" -p "$port:$port/udp" -p "$((port + 100)):$((port + 100))/udp" -p "$web:$web"
+    process[$1$near]=1
+  else
+    populate "$1"
+    process[$1$far]=1
+  fi
+  address[$1]=$(host_address "$far")
+}
+
 # in_place ROW HOST COMMAND...: runs a program of the host's in the network namespace of its container.
 in_place() { enter "$2" nsenter --target "${process[$1$2]}" --net "${@:3}"; }
 
@@ -165,6 +197,13 @@ make_routes() {
   done
 }
 
+# remove_meshnet HOST: without MeshNet's rules, a row shows what Docker's overlay costs by itself.
+remove_meshnet() {
+  meshnet_on "$1" leave >/dev/null
+  stop_daemon "$1" meshnet TERM
+  meshnet_on "$1" reset >/dev/null
+}
+
 share_store() {
   local host store
   choose_hosts etcd
@@ -174,10 +213,7 @@ share_store() {
     >"$(daemon_log $near etcd)" 2>&1 </dev/null
   wait_until 20 enter $near curl -sf -o /dev/null "http://$store/health" || die "etcd does not answer: see $(daemon_log $near etcd)"
   for host in $near $far; do
-    meshnet_on $host leave >/dev/null
-    stop_daemon $host meshnet TERM
-    # Without MeshNet's rules, the row shows what Docker's overlay costs by itself.
-    meshnet_on $host reset >/dev/null
+    remove_meshnet $host
     enter $host tee /etc/docker/daemon.json >/dev/null <<<"{\"cluster-store\": \"etcd://$store\", \"cluster-advertise\": \"$(host_address $host):2376\"}"
     stop_daemon $host dockerd TERM
     start_daemon dockerd $host >/dev/null
@@ -223,9 +259,14 @@ make_bare_vxlan() {
 
 # All are managers: a worker knows a network only once it has a container on it.
 make_swarm() {
-  local host
-  docker_on 1 swarm init --advertise-addr "$(host_address 1)" >/dev/null
-  for host in 2 3; do docker_on $host swarm join --token "$(docker_on 1 swarm join-token -q manager)" "$(host_address 1)" >/dev/null; done
+  local host token
+  choose_hosts swarm
+  for host in "${row_hosts[@]}"; do remove_meshnet "$host"; done
+  docker_on "$near" swarm init --advertise-addr "$(host_address "$near")" >/dev/null
+  token=$(docker_on "$near" swarm join-token -q manager)
+  for host in "${row_hosts[@]:1}"; do
+    docker_on "$host" swarm join --token "$token" "$(host_address "$near")" >/dev/null
+  done
 }
 
 # share_network ROW: makes it on the first host and waits until all have it. False if it is refused; the report says why.
