@@ -12,13 +12,20 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
     public static readonly LocalContainers None = new([]);
 
     public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
+
+    /// <returns>Null while it is not known; 0 if the container has none.</returns>
+    public int? ProcessOf(string id) => All.FirstOrDefault(one => one.Id == id) switch
+    {
+        { HasExited: true } => 0,
+        var container => container?.ProcessId,
+    };
 }
 
 /// <summary>On the event stream: an actor that has just started asks for the next publication.</summary>
 public sealed record LocalContainersWanted;
 
 /// <param name="Id">Empty while it is not known.</param>
-/// <param name="Networks">In the order of their names.</param>
+/// <param name="Networks">That of each endpoint, in the order of their names.</param>
 public sealed record LocalContainer(
     string Id, string Name, ImmutableArray<EndpointId> Endpoints, ImmutableArray<NetworkRecord> Networks)
 {
@@ -43,6 +50,9 @@ public sealed record LocalContainer(
     public bool IsStarting { get; init; }
 
     public bool HasExited { get; init; }
+
+    /// <summary>The smallest <c>mtu</c> option of its networks with outbound traffic; null if none has one.</summary>
+    public int? EgressMtu => Networks.Where(one => one is { Mtu: > 0, Internal: false }).Min(one => (int?)one.Mtu);
 
     public bool IsWatched => Labels is { IsWatched: true };
 

@@ -131,13 +131,30 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     /// </summary>
     private void OnEngineEvent(EngineEvent happened)
     {
-        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
+        if (happened.Kind == EngineEventKind.ContainerStarted)
+        {
+            OnStarted(happened.ContainerId);
+        }
+        else if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
             && _current.All.Any(one => one.Id == happened.ContainerId && one.NeedsRules))
         {
             bool isJoin = happened is { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver };
             Coalesce(isJoin ? Pass.Change : Pass.Resync);
         }
     }
+
+    /// <summary>A container that is attached by label may keep its endpoint through a restart.</summary>
+    private void OnStarted(string id)
+    {
+        foreach (TrackedEndpoint endpoint in _endpoints.All.Where(one => one.ContainerId == id && HasLostProcess(one)))
+        {
+            endpoint.ProcessId = null;
+            PublishSoon();
+        }
+    }
+
+    private bool HasLostProcess(TrackedEndpoint endpoint) =>
+        endpoint.ProcessId is { } known && (known == 0 || !_processes.IsRunning(known));
 
     private void OnLinkChanged()
     {
@@ -229,13 +246,13 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         _current = _hasChanged ? _endpoints.ToContainers(_stored.HasLists) : _current;
     }
 
-    /// <summary>A search polls, so none begins for a container that Docker is still starting.</summary>
+    /// <summary>A search polls, so it begins during a start only if the first packets need an MTU.</summary>
     private void FindProcess(TrackedEndpoint endpoint, Pass pass)
     {
         string id = endpoint.ContainerId;
-        bool isDue = endpoint.ProcessId is { } known
-            ? pass == Pass.Periodic && (known == 0 || !_processes.IsRunning(known))
-            : !endpoint.IsJoining || pass != Pass.Change;
+        bool isDue = endpoint.ProcessId is null
+            ? !endpoint.IsJoining || pass != Pass.Change || endpoint.Network.Mtu > 0
+            : pass == Pass.Periodic && HasLostProcess(endpoint);
         if (isDue && !endpoint.HasExited && id.Length > 0 && _searches.Add(id))
         {
             Await(

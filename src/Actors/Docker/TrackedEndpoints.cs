@@ -61,7 +61,7 @@ internal sealed class TrackedEndpoints
             Labels = all.Select(one => one.Labels).FirstOrDefault(labels => labels is not null),
             NetworkLists = [.. all.Where(one => one.List is not null).Select(one => (one.Network.Name, one.List!))],
             IsUnidentified = hasLists && all.All(one => one.IsAnonymous),
-            ProcessId = all.Max(one => one.ProcessId),
+            ProcessId = all.Where(one => !one.HasExited).Max(one => one.ProcessId),
             Links = all.OrderBy(one => one.HasExited).Select(one => one.Links).FirstOrDefault(one => one is not null),
             IsStarting = all.Any(one => one.IsStarting),
             HasExited = all.All(one => one.HasExited),

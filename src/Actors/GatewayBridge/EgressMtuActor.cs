@@ -18,30 +18,19 @@ public sealed class EgressMtuActor : WorkQueueActor
 
     private static readonly BackOff s_retries = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(30));
 
-    private readonly IContainerProcesses _processes;
     private readonly KeepEgressMtu _keep;
-    private readonly IActorRef _mesh;
-    private readonly OwnEndpoints _own = new();
     private readonly SortedDictionary<string, Limit> _limits = new(StringComparer.Ordinal);
     private readonly ProblemReporter _problems = new(Context.System);
 
-    public EgressMtuActor(IContainerProcesses processes, KeepEgressMtu keep, IActorRef mesh)
+    public EgressMtuActor(KeepEgressMtu keep)
         : base(new(s_retries))
     {
-        _processes = processes;
         _keep = keep;
-        _mesh = mesh;
-        Receive<MeshView>(OnView);
+        Receive<LocalContainers>(OnContainers);
         Receive<Ended>(OnEnded);
-        Receive<EngineEvent>(OnEvent);
     }
 
-    protected override void PreStart()
-    {
-        Context.System.EventStream.Subscribe<MeshView>(Self);
-        Context.System.EventStream.Subscribe<EngineEvent>(Self);
-        _mesh.Tell(GetMeshView.Instance);
-    }
+    protected override void PreStart() => LocalContainersActor.Subscribe(Context);
 
     protected override void PostStop() => Array.ForEach([.. _limits.Keys], Drop);
 
@@ -52,37 +41,25 @@ public sealed class EgressMtuActor : WorkQueueActor
             Limit limit = _limits[container];
             Report(limit, problem: null);
             Await(
-                KeepAsync(container, limit.Mtu, limit.Stop.Token),
+                limit.Process == 0 ? Task.CompletedTask : _keep(limit.Process, limit.Mtu, limit.Stop.Token),
                 () => new Ended(container, limit, "its process was not found"),
                 failure => new Ended(container, limit, failure.Message));
         }
     }
 
-    private void OnView(MeshView view)
+    private void OnContainers(LocalContainers containers)
     {
-        List<EndpointView> added = _own.Follow(view);
-        ILookup<string, int> wanted = _own.All
-            .Where(own => own.Network.Record is { Mtu: > 0, Internal: false })
-            .Where(own => own.Endpoint is { HasExited: false, Record.ContainerId.Length: > 0 })
-            .ToLookup(own => own.Endpoint.Record.ContainerId, own => own.Network.Record.Mtu);
-        Array.ForEach([.. _limits.Keys.Where(container => !wanted.Contains(container))], Drop);
-        foreach (IGrouping<string, int> container in wanted)
+        HashSet<string> unwanted = [.. _limits.Keys];
+        foreach (LocalContainer container in containers.All)
         {
-            if (!_limits.ContainsKey(container.Key) || added.Exists(one => one.Record.ContainerId == container.Key))
+            if (container is { ProcessId: { } process, EgressMtu: { } mtu })
             {
-                Begin(container.Key, container.Min());
+                unwanted.Remove(container.Id);
+                Keep(container.Id, process, mtu);
             }
         }
-    }
 
-    /// <summary>A container that is attached by label may keep its endpoint through a restart.</summary>
-    private void OnEvent(EngineEvent happened)
-    {
-        if (happened.Kind == EngineEventKind.ContainerStarted
-            && _limits.TryGetValue(happened.ContainerId, out Limit? limit))
-        {
-            Begin(happened.ContainerId, limit.Mtu);
-        }
+        Array.ForEach([.. unwanted], Drop);
     }
 
     private void OnEnded(Ended ended)
@@ -96,10 +73,15 @@ public sealed class EgressMtuActor : WorkQueueActor
         }
     }
 
-    private void Begin(string container, int mtu)
+    private void Keep(string container, int process, int mtu)
     {
+        if (_limits.TryGetValue(container, out Limit? kept) && (kept.Process, kept.Mtu) == (process, mtu))
+        {
+            return;
+        }
+
         Drop(container);
-        _limits[container] = new(mtu);
+        _limits[container] = new(process, mtu);
         Queue.Add(container);
         StartSteps();
     }
@@ -121,18 +103,12 @@ public sealed class EgressMtuActor : WorkQueueActor
         _problems.Report(_limits.Values.Select(one => one.Problem).OfType<Problem>());
     }
 
-    private async Task KeepAsync(string container, int mtu, CancellationToken cancellation)
-    {
-        if (await _processes.FindAsync(container, cancellation) is > 0 and var process)
-        {
-            await _keep(process, mtu, cancellation);
-        }
-    }
-
     private sealed record Ended(string Container, Limit Limit, string Reason);
 
-    private sealed class Limit(int mtu)
+    private sealed class Limit(int process, int mtu)
     {
+        public int Process => process;
+
         public int Mtu => mtu;
 
         public CancellationTokenSource Stop { get; } = new();

@@ -16,7 +16,8 @@ internal sealed class GatewayLeases
 
     public void Remove(EndpointId endpoint) => All = All.Remove(endpoint);
 
-    public void AddUser(EndpointId lease, EndpointId user) => All = All.SetItem(lease, All[lease] with { Users = All[lease].Users.Add(user) });
+    public void AddUser(EndpointId lease, EndpointId user) =>
+        All = All.SetItem(lease, All[lease] with { Users = [.. All[lease].Users.Union([user]).Order()] });
 
     /// <summary>Ends an endpoint's use of its lease, and the lease with its last user.</summary>
     /// <returns>False if it used none.</returns>
@@ -27,7 +28,9 @@ internal sealed class GatewayLeases
             return false;
         }
 
-        All = used.Users.Count == 1 ? All.Remove(used.Endpoint) : All.SetItem(used.Endpoint, used with { Users = used.Users.Remove(user) });
+        All = used.Users.Length == 1
+            ? All.Remove(used.Endpoint)
+            : All.SetItem(used.Endpoint, used with { Users = used.Users.Items.Remove(user) });
         return true;
     }
 
@@ -69,7 +72,7 @@ internal sealed class GatewayLeases
         foreach (GatewayLease other in others)
         {
             ImmutableArray<PublishedPort> kept =
-                other.Ports.RemoveAll(port => request.Ports.Any(wanted => IsSettledFor(port, wanted)));
+                other.Ports.Items.RemoveAll(port => request.Ports.Any(wanted => IsSettledFor(port, wanted)));
             All = All.SetItem(other.Endpoint, other with { Ports = kept });
         }
     }

@@ -21,7 +21,6 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private static readonly TimeSpan RefusalsLinger = TimeSpan.FromMinutes(2);
 
     private readonly IIngressKernel _kernel;
-    private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly IActorRef _membership;
     private readonly IActorRef? _transit;
@@ -48,14 +47,15 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     /// <param name="transit">Answers <see cref="GetTransitState"/>; null on a host without transit links.</param>
     public IngressActor(
         IIngressKernel kernel,
-        IContainerProcesses processes,
         IActorRef mesh,
         IActorRef membership,
         IngressLimits? limits = null,
         IActorRef? transit = null)
         : base(new("ingress", Interval) { Retry = new(Interval, Interval), FollowsFirewall = true }, mesh)
     {
-        (_kernel, _processes, _mesh, _membership) = (kernel, processes, mesh, membership);
+        _kernel = kernel;
+        _mesh = mesh;
+        _membership = membership;
         _limits = limits ?? IngressLimits.None;
         _transit = transit;
         _backends = new(kernel);
@@ -63,17 +63,17 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<Recheck>(_ => _backends.Starting.ForEach(Find));
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<EngineEvent>(OnEngineEvent);
-        Receive<Found>(OnFound);
+        Receive<LocalContainers>(containers => _backends.Follow(containers).ForEach(Find));
+        Receive<Lookup>(lookup => OnLookup(lookup.Container));
         Receive<GetIngressStatus>(_ => OnGetStatus());
         Receive<RefusalsEnded>(_ => _refusals = default);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _announced = null);
     }
 
-    public static FeatureActor Feature(IIngressKernel kernel, IContainerProcesses processes, IngressLimits? limits = null) =>
+    public static FeatureActor Feature(IIngressKernel kernel, IngressLimits? limits = null) =>
         FeatureActor.Of("ingress", (_, parts) => new IngressActor(
             kernel,
-            processes,
             parts.Mesh,
             parts.Membership,
             limits,
@@ -99,6 +99,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Context.System.EventStream.Subscribe<TransitState>(Self);
         _transit?.Tell(new GetTransitState());
         Context.System.EventStream.Subscribe<EngineEvent>(Self);
+        LocalContainersActor.Subscribe(Context);
     }
 
     protected override IngressRoute[]? Desire()
@@ -217,35 +218,33 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     {
         foreach (string container in _backends.Starting)
         {
-            Attach(container, lookupError: "");
+            Attach(container);
         }
 
         Sender.Tell(new IngressStatus([.. Ports().Select(port => Diagnosis.WithFindings(port, _members, Faults))]));
     }
 
-    private void Find(string container) => Await(
-        _processes.FindAsync(container, CancellationToken.None),
-        process => new Found(container, process, ""),
-        failure => new Found(container, 0, failure.Message));
+    /// <summary>A lookup may reconcile, which must not happen within a pass.</summary>
+    private void Find(string container) => Self.Tell(new Lookup(container));
 
-    private void OnFound(Found found)
+    private void OnLookup(string container)
     {
-        if (!_backends.TrySetProcess(found.Container, found.Process))
+        if (!_backends.TryBeginLookup(container))
         {
             return;
         }
 
-        Attach(found.Container, found.Reason);
-        if (_backends.IsStarting(found.Container))
+        Attach(container);
+        if (_backends.IsStarting(container))
         {
             StartOnce(nameof(Recheck), new Recheck(), RecheckInterval);
             Follow(Pass.Change);
         }
     }
 
-    private void Attach(string container, string lookupError)
+    private void Attach(string container)
     {
-        if (_backends.Attach(container, lookupError, View!))
+        if (_backends.Attach(container, View!))
         {
             Follow(Pass.Change);
         }
@@ -309,5 +308,5 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     private sealed record RefusalsEnded;
 
-    private sealed record Found(string Container, int Process, string Reason);
+    private sealed record Lookup(string Container);
 }

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
@@ -9,6 +10,7 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     private const int RechecksMax = 10;
 
     private readonly SortedDictionary<string, Backend> _byId = new(StringComparer.Ordinal);
+    private LocalContainers _containers = LocalContainers.None;
     private NodeId _self;
 
     /// <summary>Every container's first lookup has ended.</summary>
@@ -51,7 +53,7 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     }
 
     /// <param name="refreshesAll">Known containers are due too: one may have restarted under the same endpoint.</param>
-    /// <returns>The ids of the containers whose process must be looked up.</returns>
+    /// <returns>The ids of the containers that must be looked up.</returns>
     public List<string> Follow(NodeId self, ImmutableArray<IngressService> services, bool refreshesAll)
     {
         _self = self;
@@ -79,11 +81,18 @@ internal sealed class LocalBackends(IIngressKernel kernel)
         return due;
     }
 
-    /// <param name="process">The result of a lookup; 0 if it found no process.</param>
-    /// <returns>False if the container no longer serves a port.</returns>
-    public bool TrySetProcess(string container, int process)
+    /// <returns>The ids of the containers that must be looked up.</returns>
+    public List<string> Follow(LocalContainers containers)
     {
-        if (!_byId.TryGetValue(container, out Backend? known))
+        LocalContainers former = _containers;
+        _containers = containers;
+        return [.. _byId.Keys.Where(id => containers.ProcessOf(id) != former.ProcessOf(id))];
+    }
+
+    /// <returns>False if the container no longer serves a port, or its process is not known yet.</returns>
+    public bool TryBeginLookup(string container)
+    {
+        if (!_byId.TryGetValue(container, out Backend? known) || _containers.ProcessOf(container) is not { } process)
         {
             return false;
         }
@@ -95,18 +104,15 @@ internal sealed class LocalBackends(IIngressKernel kernel)
 
     /// <summary>Finds where a container's connections enter, and repairs its rules.</summary>
     /// <returns>True if the container's <see cref="IngressLocation"/> has changed.</returns>
-    public bool Attach(string container, string lookupError, MeshView view)
+    public bool Attach(string container, MeshView view)
     {
         Backend known = _byId[container];
         ImmutableArray<IngressPort> ports = [.. known.Members.Select(member => member.Port)];
-        string cause = lookupError.Length > 0 ? $": {lookupError}" : "";
-        IEnumerable<EndpointId> endpoints = view.Networks.Values.Where(network => network.Record.HasNatGateway)
-            .SelectMany(network => network.Endpoints.Values)
-            .Where(endpoint => endpoint.Record.ContainerId == container)
-            .Select(endpoint => endpoint.Id);
+        IEnumerable<EndpointId> endpoints = _containers.All.Where(one => one.Id == container)
+            .SelectMany(one => one.Endpoints.Where((_, index) => one.Networks[index].HasNatGateway));
         IngressLocation place = known.Process != 0
             ? kernel.Attach(new(container, known.Process, ports, MtuMax(view)) { Endpoints = [.. endpoints] })
-            : new(null, $"has no process that can be found{cause}");
+            : new(null, "has no process that can be found");
         known.Failures = place.Address is null ? known.Failures + 1 : 0;
 
         // While Docker connects or disconnects a network, a container has no default route for a moment.

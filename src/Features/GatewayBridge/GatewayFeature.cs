@@ -38,7 +38,7 @@ public static class GatewayFeature
 
     public static readonly Feature Mtu = new(host => FeatureActor.Of(
         "egress-mtu",
-        (_, parts) => new EgressMtuActor(host.Processes, new EgressMtu(host.Gateway.Namespace).KeepAsync, parts.Mesh)));
+        (_, _) => new EgressMtuActor(new EgressMtu(host.Gateway.Namespace).KeepAsync)));
 
     public static readonly Feature Notices = new(host => FeatureActor.Of(
         "two-interfaces", (_, _) => new TwoInterfacesActor(host.Engine, new InterfaceReader(host.Gateway))));
@@ -46,7 +46,7 @@ public static class GatewayFeature
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []
         from port in lease.Ports
-        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.Min)?.Name).FirstOrDefault(name => name?.Length > 0)
+        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.FirstOrDefault())?.Name).FirstOrDefault(name => name?.Length > 0)
         orderby port.HostPort
         select new PublishedRow(
             name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");

@@ -12,7 +12,6 @@ public static class IngressFeature
             {
                 OwnUdpPorts = [host.Settings.VxlanPort, host.Settings.Tunnel.Port, host.Settings.Tunnel.ClientPort],
             }),
-            host.Processes,
             host.Settings.Ingress),
         new ProblemFeature(
             "Ingress",

@@ -38,7 +38,7 @@ public sealed record GatewayLease(
     uint Address,
     int ProcessId,
     ulong Namespace,
-    ImmutableArray<PublishedPort> Ports)
+    ValueArray<PublishedPort> Ports)
 {
     /// <summary>The container has another default route, so published ports use SNAT to the bridge's address to get the replies back.</summary>
     public bool IsBeside { get; init; }
@@ -46,22 +46,12 @@ public sealed record GatewayLease(
     /// <inheritdoc cref="ConnectGatewayBridge.FirstInterface"/>
     public int FirstInterface { get; init; } = 1;
 
-    /// <summary>The container's endpoints that need egress; it ends with the last.</summary>
-    public ImmutableSortedSet<EndpointId> Users { get; init; } = [Endpoint];
+    /// <summary>The container's endpoints that need egress, in order; it ends with the last.</summary>
+    public ValueArray<EndpointId> Users { get; init; } = [Endpoint];
 
     /// <summary>Null if the veth ends in the container.</summary>
     public NatEndpoint? Nat { get; init; }
 
     /// <summary>The lease was made before the container had a process, and lasts as long as its endpoint.</summary>
     public bool IsOfEndpoint => Nat is not null && ProcessId == 0;
-
-    public bool Equals(GatewayLease? other) =>
-        other is not null
-        && (Endpoint, ContainerId, Address, ProcessId, Namespace, IsBeside)
-            == (other.Endpoint, other.ContainerId, other.Address, other.ProcessId, other.Namespace, other.IsBeside)
-        && Nat == other.Nat
-        && Users.SetEquals(other.Users)
-        && Ports.AsSpan().SequenceEqual(other.Ports.AsSpan());
-
-    public override int GetHashCode() => HashCode.Combine(Endpoint, Address, ProcessId, Namespace, Ports.Length);
 }

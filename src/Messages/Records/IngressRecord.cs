@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>The ingress ports that a host has opened. Other hosts forward traffic that they cannot serve only to these.</summary>
-public sealed record IngressRecord(ImmutableArray<PortRange> Open)
+public sealed record IngressRecord(ValueArray<PortRange> Open)
 {
     /// <limit of="Hosts" beyond="from further ones, it cannot reach its own containers through another host">IPv6 addresses of a host with IPv6 ingress</limit>
     public const int AddressesMax = 32;
@@ -14,13 +14,13 @@ public sealed record IngressRecord(ImmutableArray<PortRange> Open)
     private const int AddressBytes = 16;
 
     /// <summary>The ports whose containers it leads IPv6 to from the transit links, whether or not it has opened them.</summary>
-    public ImmutableArray<PortRange> Ipv6Ports { get; init; } = [];
+    public ValueArray<PortRange> Ipv6Ports { get; init; } = [];
 
     /// <summary>Its own, while it has <see cref="Ipv6Ports"/>. It cannot send replies to these back over a transit link.</summary>
-    public ImmutableArray<IPAddress> Ipv6Addresses { get; init; } = [];
+    public ValueArray<IPAddress> Ipv6Addresses { get; init; } = [];
 
     /// <summary>What keeps the host's containers from serving their ports. Version 0.3.0 does not read it.</summary>
-    public ImmutableArray<IngressFinding> Findings { get; init; } = [];
+    public ValueArray<IngressFinding> Findings { get; init; } = [];
 
     public byte[] Encode()
     {
@@ -62,10 +62,6 @@ public sealed record IngressRecord(ImmutableArray<PortRange> Open)
         ImmutableArray<IngressFinding> findings = reader.AtEnd ? [] : IngressFinding.ReadAll(ref reader);
         return new(open) { Ipv6Ports = ipv6, Ipv6Addresses = [.. addresses], Findings = findings };
     }
-
-    public bool Equals(IngressRecord? other) => other is not null && Encode().AsSpan().SequenceEqual(other.Encode());
-
-    public override int GetHashCode() => HashCode.Combine(Open.Length, Ipv6Ports.Length);
 
     private static void Write(WireWriter writer, ImmutableArray<PortRange> ports)
     {

@@ -157,9 +157,6 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     /// <summary>No other endpoint has won its address (R10).</summary>
     public bool HasAddress => Rival is not { HasAddress: true };
 
-    /// <summary>Its subnet overlaps that of an earlier network, so it takes no new endpoints (R16).</summary>
-    public bool SubnetLoses { get; init; }
-
     /// <summary>Its name in messages.</summary>
     public string Title => Name is { Length: > 0 } name ? name : Id.ToString()[..12];
 

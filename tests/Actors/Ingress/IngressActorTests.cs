@@ -6,7 +6,7 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Tests.Ingress;
 
-public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainerProcesses
+public sealed class IngressActorTests : ActorTestKit, IIngressKernel
 {
     private const int Process = 77;
 
@@ -17,7 +17,6 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
     private readonly List<string> _edits = [];
     private KernelFault? _fault;
     private long _refused;
-    private readonly TaskCompletionSource<int> _process = new();
     private IngressLocation _place = new(0x0A090001);
     private Ipv6Forwarding _ipv6 = new(null, [IPAddress.Parse("2001:db8::1")]);
     private MeshView _view = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
@@ -28,7 +27,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         IActorRef actor = Start(isSynced: false);
         Tell(actor, Members());
         Assert.Empty(_applied);
-        Do(() => _process.SetResult(Process));
+        Tell(actor, WebAt(Process));
         Assert.Equal("10.9.0.1:8080", Targets());
         Assert.Equal([new PortRange("tcp", 80, 80)], ExpectMsg<DescribeIngress>().Ports.Open.AsEnumerable());
 
@@ -195,24 +194,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
         return report;
     }
 
-    public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) => _process.Task;
-
-    IDisposable IContainerProcesses.WatchStarts(Action<string> starting, Action<string> unwatched) => throw new NotSupportedException();
-
-    IDisposable IContainerProcesses.WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) => throw new NotSupportedException();
-
-    string IContainerProcesses.ReadHostname(string engineRoot, string containerId) => throw new NotSupportedException();
-
-    void IContainerProcesses.AddHost(string engineRoot, string containerId, HostsEntry entry) => throw new NotSupportedException();
-
-    void IContainerProcesses.CorrectHosts(string engineRoot, string containerId) => throw new NotSupportedException();
-
-    Task<ImmutableArray<string>> IContainerProcesses.FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    Task<StartingProcess> IContainerProcesses.HoldAsync(string containerId, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    bool IContainerProcesses.IsRunning(int process) => throw new NotSupportedException();
+    private static LocalContainers WebAt(int process) => new([new(Web, "web", [], []) { ProcessId = process }]);
 
     private IngressPortStatus StatusOf(IActorRef actor)
     {
@@ -222,8 +204,8 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
 
     private IActorRef Serve()
     {
-        _process.SetResult(Process);
         IActorRef actor = Start();
+        Tell(actor, WebAt(Process));
         Tell(actor, Members());
         Assert.Equal("10.9.0.1:8080", Targets());
         return actor;
@@ -236,7 +218,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel, IContainer
             AddWeb(Mesh.Self, 'e');
         }
 
-        IActorRef actor = Sys.ActorOf(PropsFactory.Create(() => new IngressActor(this, this, TestActor, TestActor)), "ingress");
+        IActorRef actor = Sys.ActorOf(PropsFactory.Create(() => new IngressActor(this, TestActor, TestActor)), "ingress");
         RunUntilIdle();
         ExpectMsg<GetMeshView>();
         ExpectMsg<GetMembershipView>();

@@ -342,7 +342,7 @@ internal sealed partial class Host
                 DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
                 LocalContainersActor.Feature(Egress.Over(Engine), engine),
                 EgressActor.Feature(Egress, new(ExitFor, IsDryRun: false)),
-                DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, engine, IngressLimits),
+                DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, IngressLimits),
                 FeatureActor.Of("transit", (_, parts) => new TransitActor(Routing, parts.Mesh)),
                 FeatureActor.Of("bridges", (_, parts) => new BridgesActor(Routing, parts.Mesh)),
                 PathsActor.Feature(Network.Tunnel, Network.Tunnel),
