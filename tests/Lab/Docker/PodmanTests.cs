@@ -65,6 +65,22 @@ public sealed class PodmanTests(DockerLab lab) : LabTest(lab)
         });
     }
 
+    [PodmanFact]
+    public async Task On_a_single_interface_network_eth0_has_the_ports_and_the_default_route()
+    {
+        await CreateNetworkEverywhere("demo", "-o", "single-interface=true");
+        await WithPodman(async () =>
+        {
+            string[] options = ["--name=web", "--network=none", "--label=meshnet.publish=8080:80"];
+            _ = (await Podman([.. Labelled, .. options, "lab", "httpd", "-f"])).Output;
+
+            await Eventually.Prints("the port answers", () => Lab.Outside(Fetch($"{Node3.Address}:8080")), _ => true);
+            Assert.Equal("eth0\nlo", (await Podman("exec", "web", "ls", "/sys/class/net")).Output);
+            CommandResult seen = await Podman(["exec", "web", .. Fetch("203.0.113.10/cgi-bin/address")]);
+            Assert.Equal(Node3.Address, seen.Output);
+        });
+    }
+
     private static string[] Fetch(string target) => ["curl", "-sS", "--max-time", "2", $"http://{target}"];
 
     private async Task LabelsOfWebApply()

@@ -1,3 +1,4 @@
+using MeshNet.Lab.Tests.Compatibility;
 using MeshNet.Lab.Tests.Nat;
 
 namespace MeshNet.Lab.Tests;
@@ -112,6 +113,29 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         Assert.Equal("chat", (await Nat.Lab.Outside("curl", "-sS", "-m", "5", "http://[2001:db8:205::10]:8020")).Output);
         await Shows(Edge, "meshnet status", "container named listens on 80/tcp only at its address on network two");
         await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
+    }
+
+    [LongFact]
+    public async Task A_host_of_the_last_release_has_two_interfaces_and_status_says_so()
+    {
+        await Release.Last.Install(Nat.Lab);
+        Afterwards(() => Restart(isRelease: false));
+        await Restart(isRelease: true);
+        await Create("mixed");
+        await Serve(Home, "old", "--network", "mixed", "-l", "meshnet.ingress=8030:80");
+        await Serve(Edge, "new", "--network", "mixed");
+
+        await Nat.Fetches(Edge, "new", "old");
+        await Nat.Fetches(Home, "old", "new");
+        await Answers(8030, "old");
+        Assert.Contains("dev eth1", await Shell(Home, "docker exec old ip route get 203.0.113.10"));
+        await Shows(Edge, "meshnet status", "its containers on network mixed have two interfaces");
+
+        async Task Restart(bool isRelease)
+        {
+            await Nat.Run("stop", Home, "meshnet");
+            await Release.Start(Nat.Lab, Nat[Home], isRelease);
+        }
     }
 
     private Task Create(string name, params string[] options) =>

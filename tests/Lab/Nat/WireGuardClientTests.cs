@@ -21,7 +21,8 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
     {
         await Nat.CreateNetwork(Gateway, "secret", "-o", "encrypted", "--ipv6");
         await Nat.CreateNetwork(Gateway, "other");
-        await Nat.CreateNetwork(Gateway, "shop", "--subnet", "10.69.0.0/24", "--aux-address", $"web={VirtualIp}");
+        await Nat.CreateNetwork(
+            Gateway, "shop", "--subnet=10.69.0.0/24", $"--aux-address=web={VirtualIp}", "-o", "single-interface=true");
         await Nat.Serve(Other, "vault", "--network", "secret", "--label", "meshnet.allow=from:laptop");
         await Nat.Serve(Gateway, "stranger", "--network", "other");
         await Nat.Serve(Other, "web1", "--network", "shop", "--network-alias", "web");
