@@ -76,11 +76,11 @@ public static class FirewallProblems
         "ingress-bypasses-firewall",
         Severity.Warning,
         "rules in DOCKER-USER close published ports by the containers' addresses, but do not cover ingress: {ports}",
-        Remedy.Fix("{command}"))
+        Remedy.Fix("{command}") with { Advice = "The command closes all of these ports too, until the next boot" })
     {
         Delay = RepairTime,
-        Help = "ufw-docker writes such rules. In that chain, ingress connections go to 240.0.0.0/4. The command closes "
-            + "them too; add its rule to your saved rules. To leave ingress open and end this problem, run "
+        Help = "ufw-docker writes such rules. In that chain, ingress connections go to 240.0.0.0/4. "
+            + "Add the command's rule to your saved rules. To leave ingress open and end this problem, run "
             + "`iptables -A DOCKER-USER -d 240.0.0.0/4 -j RETURN`.",
     };
 

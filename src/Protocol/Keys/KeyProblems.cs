@@ -56,7 +56,7 @@ public static class KeyProblems
     public static readonly ProblemType<string> HostLockedOut = new(
         "key-locks-host-out",
         Severity.Warning,
-        "{host} joined with an old token while the mesh's key was being rotated, and is locked out: run 'meshnet reset --force' there, start the daemon, and join with what "
+        "{host} joined with an old token while the mesh's key was being rotated, and is shut out: run 'meshnet reset --force' there, start the daemon, and join with what "
             + "'meshnet token' prints here, and with --replace and its name",
         Remedy.Inspect("meshnet token"))
     {

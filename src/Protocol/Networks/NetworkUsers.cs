@@ -67,7 +67,8 @@ internal static class NetworkUsers
             from network in context.Table.Networks
             from endpoint in network.Endpoints.Values
             where endpoint.Owner == context.Self && !endpoint.IsClient
-            select (endpoint.IsHost, Name: endpoint.IsHost ? network.Record.Name : endpoint.Name)).ToLookup(own => own.IsHost, own => own.Name);
+            select (endpoint.IsHost, Name: endpoint.IsHost ? network.Record.Name : endpoint.Name))
+            .Distinct().ToLookup(own => own.IsHost, own => own.Name);
         string[] clients = [.. context.Table.Networks.SelectMany(network => network.Endpoints.Values)
             .Where(endpoint => endpoint.Owner == context.Self && endpoint.IsClient).Select(endpoint => endpoint.Name).Distinct().Take(NamedMax)];
         return byIsHost.Contains(false)

@@ -8,7 +8,7 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <param name="Error">Why the label has no effect, as the end of a sentence about it; null if it is valid.</param>
 public sealed record VirtualIpLabel(ImmutableArray<string> Names, string? Error = null)
 {
-    /// <limit of="Containers" beyond="the label is ignored, with a notice">Services in <c>meshnet.vip</c></limit>
+    /// <limit of="Containers" beyond="the label is ignored, and reported">Services in <c>meshnet.vip</c></limit>
     public const int NamesMax = 16;
 
     private static readonly VirtualIpLabel s_none = new([]);
