@@ -48,7 +48,8 @@ public static class OwnGatewayRules
         {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
         chain prerouting {
             type nat hook prerouting priority {{HookPriority.PublishedPort}}; policy accept;
-            fib daddr type local jump published
+            # DNAT comes before the kernel drops a neighbour's packets to the loopback.
+            {{family.Word}} daddr != {{family.Loopback}} fib daddr type local jump published
         }
         chain output {
             type nat hook output priority {{HookPriority.PublishedPort}}; policy accept;

@@ -86,6 +86,8 @@ public static class IngressRules
                 iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
                 meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
             {{string.Concat(open.Select(RangeRules.SkipListeners))}}
+                # DNAT comes before the kernel drops a neighbour's packets to the loopback.
+                {{(ip == "ip" ? "ip daddr 127.0.0.0/8 accept" : "")}}
                 {{Entry(addresses, ip)}}
             }
             {{delivery.Chains}}
