@@ -25,7 +25,7 @@ public sealed partial class IngressCoverage(Func<string, string[]?> rulesOf, par
     public string? FindRemedy(string iptables)
     {
         string[] rules = [.. (rulesOf(UserChain) ?? []).Select(rule => $" {Comment().Replace(rule, "")} ")];
-        if (rules.Any(rule => ValueOf(rule, "-d") == Destinations))
+        if (rules.Any(rule => CoversAll().IsMatch(rule)))
         {
             return null;
         }
@@ -37,6 +37,7 @@ public sealed partial class IngressCoverage(Func<string, string[]?> rulesOf, par
                 .Where(rule => IsToContainers(rule.Item) && !IsFromContainers(rule.Item) && Refuses(rule.Item))
                 .Select(rule => (Position: rule.Index + 1, Copy: ForIngress(rule.Item)))
                 .DistinctBy(rule => rule.Copy)
+                .Where(rule => !rules.Any(present => IsCopy(present, rule.Copy)))
                 .Take(CommandsMax)
                 .Reverse()
                 .Select(rule => $"{iptables} -I {UserChain} {rule.Position} {rule.Copy}"),
@@ -48,9 +49,15 @@ public sealed partial class IngressCoverage(Func<string, string[]?> rulesOf, par
     private static string ForIngress(string rule)
     {
         string source = rule.Contains(" -s ", StringComparison.Ordinal) ? "" : $"! -s {Destinations} ";
-        string[] words = Destination().Replace(rule, "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return $"{source}-d {Destinations} {string.Join(' ', words.Select(ShellCommand.Word))}";
+        return $"{source}-d {Destinations} {string.Join(' ', Quoted(Destination().Replace(rule, "")))}";
     }
+
+    private static IEnumerable<string> Quoted(string rule) =>
+        rule.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(word => word == "!" ? word : ShellCommand.Word(word));
+
+    /// <summary>iptables prints a rule's options in its own order.</summary>
+    private static bool IsCopy(string rule, string copy) => Quoted(rule).ToHashSet().SetEquals(copy.Split(' '));
 
     /// <returns>Null if the rule lacks the option, or negates it.</returns>
     private static string? ValueOf(string rule, string option) =>
@@ -64,6 +71,11 @@ public sealed partial class IngressCoverage(Func<string, string[]?> rulesOf, par
 
     [GeneratedRegex("""-m comment --comment ("(\\.|[^"\\])*"|\S+)""")]
     private static partial Regex Comment();
+
+    /// <summary>A rule that decides on every ingress connection from outside.</summary>
+    [GeneratedRegex(
+        $"^ (! -s {Destinations} )?-d {Destinations} +(-m conntrack --ctstate NEW +)?-j (RETURN|ACCEPT|DROP|REJECT) ")]
+    private static partial Regex CoversAll();
 
     [GeneratedRegex(@"( !)? -[do] \S+")]
     private static partial Regex Destination();

@@ -79,7 +79,13 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
 
         (await Get(8015)).Complains("Failed to connect");
         Assert.Equal("chat", await Shell(Edge, "curl -sS -m 5 127.0.0.1:8015"));
-        Assert.DoesNotContain("cover ingress", (await Nat[Home].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
+
+        // Doctor repeats the daemon's problems, and the daemon reads the firewall at intervals.
+        await Eventually.Becomes(
+            "the problem ends",
+            () => Nat[Home].MeshNet("doctor"),
+            doctor => !doctor.Stdout.Contains("cover ingress", StringComparison.Ordinal),
+            NatLab.Timeout);
     }
 
     /// <summary>The limit is the whole machine's, so a file stands in for it on this host.</summary>
