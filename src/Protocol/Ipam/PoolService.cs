@@ -93,7 +93,7 @@ public sealed class PoolService(
         from network in withheld.Missing
         let subnet = network.Record.Subnet
         where network.Record.HasIpv4 && subnet.PrefixLength == size && !Unpublished.Any(subnet.Overlaps)
-        where network.Record.Traits.HasFlag(NetworkTraits.AnySubnet)
+        where network.Record.FromPool || network.Record.Traits.HasFlag(NetworkTraits.AnySubnet)
         where (subnets.Error(subnet) ?? subnets.Overlap(subnet, withheld)) is null
         select subnet.ToString()).FirstOrDefault();
 

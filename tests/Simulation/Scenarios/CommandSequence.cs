@@ -61,15 +61,18 @@ internal sealed record CommandSequence(int Seed, string Subnet, string OtherSubn
             ProjectCommand[] commands = isEverywhere
                 ? [.. isUp.Select(up => up ? ProjectCommand.DownUp : ProjectCommand.Up)]
                 : [.. isUp.Select(up => random.GetItems(up ? whenUp : whenDown, 1)[0])];
-            if (!FailsOnBridge(commands, isUp))
+            if (!RacesWithRemoval(commands, isUp))
             {
                 return commands;
             }
         }
     }
 
-    /// <summary>On a bridge too, a command can fail if another removes its unused network at that moment.</summary>
-    private static bool FailsOnBridge(ProjectCommand[] commands, bool[] isUp)
+    /// <summary>
+    /// A command can fail if another removes its unused network at that moment. With bridges both would have to run on
+    /// one host; docs/concepts/bridge-differences.md lists this difference.
+    /// </summary>
+    private static bool RacesWithRemoval(ProjectCommand[] commands, bool[] isUp)
     {
         bool mayBeRemoved = isUp.Contains(true)
             && commands.Where((_, host) => isUp[host]).All(one => one is ProjectCommand.Down or ProjectCommand.DownUp);
