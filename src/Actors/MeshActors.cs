@@ -16,12 +16,16 @@ public sealed record MeshActors(IActorRef Mesh, IActorRef Driver, IActorRef Name
 /// afterwards. Reply: <see cref="Acknowledged"/>, or <see cref="Refused"/> to fail the join.
 /// </summary>
 /// <param name="View">A view that has the endpoint.</param>
-/// <param name="SandboxPath">The file that is, or will be, the container's network namespace.</param>
+/// <param name="SandboxPath">The file that is, or will be, the container's network namespace; null for the same.</param>
 /// <param name="Labels">Null if Docker did not name the container in time.</param>
 /// <param name="UsesOwnGateway">The container gets a link to MeshNet's gateway bridge instead of Docker's.</param>
 public sealed record ContainerJoining(
     MeshView View,
     ImmutableArray<EndpointId> Endpoints,
-    string SandboxPath,
+    string? SandboxPath,
     ImmutableSortedDictionary<string, string>? Labels,
-    bool UsesOwnGateway);
+    bool UsesOwnGateway)
+{
+    /// <summary>The endpoint whose gateway the container loses, if that is why it gets another.</summary>
+    public EndpointId? Leaving { get; init; }
+}

@@ -43,9 +43,10 @@ internal sealed class BootLabels
     public ImmutableSortedDictionary<string, string>? Of(string id) => _byId.GetValueOrDefault(id);
 
     /// <summary>A container's labels never change.</summary>
-    public void Add(string id, ImmutableSortedDictionary<string, string> labels)
+    /// <param name="hasNetworkList">That list applies only once it is known that no label replaces it.</param>
+    public void Add(string id, ImmutableSortedDictionary<string, string> labels, bool hasNetworkList = false)
     {
-        bool isNeeded = labels.ContainsKey(EgressList.Label) || labels.ContainsKey(WatchLabel.Name);
+        bool isNeeded = hasNetworkList || labels.ContainsKey(EgressList.Label) || labels.ContainsKey(WatchLabel.Name);
         if (isNeeded && id.Length > 0 && !_byId.ContainsKey(id))
         {
             _byId[id] = labels.RemoveRange(labels.Keys.Except(s_kept));

@@ -40,6 +40,9 @@ public sealed record LocalContainer(
     /// <summary>Docker has not named the container, and it may be one that has the label of an egress list.</summary>
     public bool IsUnidentified { get; init; }
 
+    /// <summary>It joined all of its networks under this daemon, so no earlier one has written rules for it.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>Null until the first search has ended; 0 if that found none.</summary>
     public int? ProcessId { get; init; }
 
@@ -61,7 +64,16 @@ public sealed record LocalContainer(
     /// <summary>Its outbound traffic needs rules from the first packet on.</summary>
     public bool NeedsRules => MayHaveList || IsWatched;
 
-    public ConnectionOwner AsOwner => new(Name, Service, string.Join(',', Networks.Select(one => one.Name)), IsWatched);
+    /// <summary>Without a label, a connection must be on the list of every network that has one.</summary>
+    public EgressList Egress => Labels?.Egress ?? NetworkLists.Select(one => one.List)
+        .Distinct()
+        .DefaultIfEmpty(EgressList.None)
+        .Aggregate((both, next) => both.Intersect(next));
+
+    public ConnectionOwner AsOwner => new(Name, Service, string.Join(',', Networks.Select(one => one.Name)), IsWatched)
+    {
+        ExitList = IsWatched && Egress.Rules.Any(rule => rule.Exits.Length > 0) ? $"{Egress}" : "",
+    };
 }
 
 /// <summary>The labels that concern a container's outbound traffic.</summary>

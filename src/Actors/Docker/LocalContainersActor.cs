@@ -95,17 +95,26 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private void OnJoining(ContainerJoining joining)
     {
         _endpoints.Follow(joining.View);
+        if (joining.Leaving is { } id && _endpoints.Find(id) is { } leaving)
+        {
+            leaving.IsLeaving = true;
+        }
+
         foreach (TrackedEndpoint endpoint in joining.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
         {
-            endpoint.JoinedPath = joining.SandboxPath;
-            endpoint.ProcessId = null;
+            if (joining.SandboxPath is { } path)
+            {
+                endpoint.JoinedPath = path;
+                endpoint.ProcessId = null;
+                endpoint.HasExited = false;
+                endpoint.IsLeaving = false;
+            }
+
             endpoint.Links = null;
-            endpoint.HasExited = false;
             endpoint.IsStarting = !endpoint.Network.Internal;
             if (joining.Labels is { } labels)
             {
-                endpoint.ReadLabels(labels);
-                _stored.Add(endpoint.ContainerId, labels);
+                SetLabels(endpoint, labels);
             }
         }
 
@@ -238,12 +247,18 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             string id = endpoint.ContainerId;
             if ((_listed.ById.GetValueOrDefault(id)?.Labels ?? _stored.Of(id)) is { } labels)
             {
-                endpoint.ReadLabels(labels);
-                _hasChanged = true;
+                SetLabels(endpoint, labels);
             }
         }
 
         _current = _hasChanged ? _endpoints.ToContainers(_stored.HasLists) : _current;
+    }
+
+    private void SetLabels(TrackedEndpoint endpoint, ImmutableSortedDictionary<string, string> labels)
+    {
+        endpoint.ReadLabels(labels);
+        _stored.Add(endpoint.ContainerId, labels, hasNetworkList: endpoint.List is not null);
+        _hasChanged = true;
     }
 
     /// <summary>A search polls, so it begins during a start only if the first packets need an MTU.</summary>
@@ -272,7 +287,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         (SandboxLinks?, bool, string) before = (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
         try
         {
-            endpoint.Links = _sandboxes.FindLinks(path, container.Endpoints);
+            endpoint.Links = _sandboxes.FindLinks(
+                path, container.Endpoints.RemoveAll(id => _endpoints.Find(id) is { IsLeaving: true }));
             if (endpoint is { IsAnonymous: true, Links: not null })
             {
                 endpoint.ContainerId = _sandboxes.FindContainerId(path) ?? "";

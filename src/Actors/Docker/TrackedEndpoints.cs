@@ -61,6 +61,7 @@ internal sealed class TrackedEndpoints
             Labels = all.Select(one => one.Labels).FirstOrDefault(labels => labels is not null),
             NetworkLists = [.. all.Where(one => one.List is not null).Select(one => (one.Network.Name, one.List!))],
             IsUnidentified = hasLists && all.All(one => one.IsAnonymous),
+            IsNew = all.All(one => one.JoinedPath is not null),
             ProcessId = all.Where(one => !one.HasExited).Max(one => one.ProcessId),
             Links = all.OrderBy(one => one.HasExited).Select(one => one.Links).FirstOrDefault(one => one is not null),
             IsStarting = all.Any(one => one.IsStarting),
@@ -104,6 +105,9 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     public string ContainerId { get; set; } = "";
 
     public bool HasExited { get; set; }
+
+    /// <summary>Docker is disconnecting it, so its gateway is no longer the container's.</summary>
+    public bool IsLeaving { get; set; }
 
     /// <summary>Docker has not reported the container's start yet.</summary>
     public bool IsJoining { get; set; }

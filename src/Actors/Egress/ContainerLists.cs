@@ -6,17 +6,13 @@ namespace MeshNet.Actors.Egress;
 /// <summary>Which egress list a container has, and what keeps it from holding.</summary>
 public static class ContainerLists
 {
-    /// <summary>Without a label, a connection must be on the list of every network that has one.</summary>
     public static EgressContainer Describe(LocalContainer container, ExitHosts exits, EgressSite site)
     {
         EgressList? label = container.Labels?.Egress;
         string networks = label is null && !container.NetworkLists.IsEmpty
             ? string.Join(',', container.NetworkLists.Select(one => one.Network).Distinct())
             : container.AsOwner.Networks;
-        EgressList list = label ?? container.NetworkLists.Select(one => one.List)
-            .Distinct()
-            .DefaultIfEmpty(EgressList.None)
-            .Aggregate((both, next) => both.Intersect(next));
+        EgressList list = container.Egress;
         return new(
             container.Name,
             networks,

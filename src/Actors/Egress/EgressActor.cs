@@ -125,8 +125,9 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             else if (local.Labels is not null || !_inheritsHold)
             {
                 // Rules that a previous daemon wrote may come from a label.
+                bool mayOpen = local.Labels is not null || local.IsNew;
                 open.AddRange((local.Links?.Links ?? [])
-                    .Where(link => _filtered.Contains(link.Index) ? local.Labels is not null : isHolding));
+                    .Where(link => _filtered.Contains(link.Index) ? mayOpen : isHolding));
             }
         }
 

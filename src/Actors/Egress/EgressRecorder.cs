@@ -36,7 +36,7 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
             [.. _counted.Select(LinkOf)],
             [.. _counted.Where(one => one.IsWatched).SelectMany(one => one.Links!.GatewayAddresses)]);
         Lazy<HostPaths> paths = new(() => new(view));
-        return [.. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, paths))];
+        return [.. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, site, paths))];
     }
 
     private static int LinkOf(LocalContainer container) => container.Links?.GatewayLink?.Index ?? 0;
@@ -50,12 +50,15 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         ? container.Links!.GatewayAddresses.Contains(source)
         : LinkOf(container) == count.LinkIndex;
 
-    private ConnectionRecord RecordOf(EgressCount count, MeshView view, Lazy<HostPaths> paths)
+    private ConnectionRecord RecordOf(EgressCount count, MeshView view, EgressSite site, Lazy<HostPaths> paths)
     {
         if (Array.Find(_counted, one => IsFrom(one, count)) is { } container)
         {
             ImmutableArray<string> names = _lookups.GetValueOrDefault(container.Id)?.NamesOf(count.To) ?? [];
-            return Of(container.AsOwner, ConnectionDirection.Outbound) with { Names = names };
+
+            // A name opens none of the host's own addresses, so it must not be suggested for them.
+            bool isLocal = site.Local.Any(range => range.Contains(count.To));
+            return Of(container.AsOwner, ConnectionDirection.Outbound) with { Names = isLocal ? [] : names };
         }
 
         string host = view.Nodes.Where(one => paths.Value.AddressesOf(one.Key).Source.Equals(count.Source))

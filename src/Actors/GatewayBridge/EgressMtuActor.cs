@@ -49,7 +49,7 @@ public sealed class EgressMtuActor : WorkQueueActor
 
     private void OnContainers(LocalContainers containers)
     {
-        HashSet<string> unwanted = [.. _limits.Keys];
+        List<string> unwanted = [.. _limits.Keys];
         foreach (LocalContainer container in containers.All)
         {
             if (container is { ProcessId: { } process, EgressMtu: { } mtu })
@@ -59,7 +59,7 @@ public sealed class EgressMtuActor : WorkQueueActor
             }
         }
 
-        Array.ForEach([.. unwanted], Drop);
+        unwanted.ForEach(Drop);
     }
 
     private void OnEnded(Ended ended)

@@ -189,6 +189,12 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         if (_view is not null && _view.Bindings.TryGetValue(leave.EngineNetworkId, out NetworkId network))
         {
             mesh.Driver.Tell(new RemoveLink(network, leave.Endpoint));
+            if (!_options.OwnGateway && GatewayChangeActor.After(_view, network, leave.Endpoint) is { } change)
+            {
+                IActorRef caller = Sender;
+                Context.ActorOf(PropsFactory.Create(() => new GatewayChangeActor(mesh, _options, change, caller)));
+                return;
+            }
         }
 
         Sender.Tell(Acknowledged.Instance);

@@ -62,6 +62,7 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         return new(host, owner.Name, owner.Service, owner.Networks, owner.IsWatched || allowed > 0, rows)
         {
             DryRun = egress.IsDryRun,
+            Egress = owner.ExitList.Length > 0 ? owner.ExitList : null,
             Incomplete = allowed >= ConnectionHistory.RecordsPerContainerMax
                 || history.All.Count(IsAllowed) >= ConnectionHistory.RecordsMax,
         };

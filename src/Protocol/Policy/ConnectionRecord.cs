@@ -23,7 +23,11 @@ public enum ConnectionDirection
 
 /// <summary>Whose connections are recorded: a container of this host or, on an exit host, another host.</summary>
 /// <param name="Networks">Its networks, joined by commas.</param>
-public sealed record ConnectionOwner(string Name, string Service, string Networks, bool IsWatched);
+public sealed record ConnectionOwner(string Name, string Service, string Networks, bool IsWatched)
+{
+    /// <summary>Its egress list if that names an exit host, which a suggestion must keep; otherwise empty.</summary>
+    public string ExitList { get; init; } = "";
+}
 
 /// <summary>The connections between a container and one peer on one port, under the names that they had then.</summary>
 /// <param name="Peer">The sending container, or the outside address.</param>
@@ -57,7 +61,7 @@ public sealed record ConnectionRecord(
     {
         WireReader reader = new(bytes);
         return new(
-            new(reader.Text(), reader.Text(), reader.Text(), reader.Boolean()),
+            new(reader.Text(), reader.Text(), reader.Text(), reader.Boolean()) { ExitList = reader.Text() },
             (ConnectionDirection)reader.Byte(),
             (ConnectionOutcome)reader.Byte(),
             reader.Text(),
@@ -77,6 +81,7 @@ public sealed record ConnectionRecord(
         writer.Text(Owner.Service);
         writer.Text(Owner.Networks);
         writer.Boolean(Owner.IsWatched);
+        writer.Text(Owner.ExitList);
         writer.Byte((byte)Direction);
         writer.Byte((byte)Outcome);
         writer.Text(Peer);

@@ -152,6 +152,37 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     }
 
     [LongFact]
+    public async Task A_networks_list_lets_names_resolve_if_the_daemon_restarts_while_dockerd_hangs()
+    {
+        await Nat.CreateNetwork(Home, "listed", "-o", "egress=internet");
+        await Serve(Home, "app", "--network", "listed");
+        string process = await Shell(Home, "docker inspect -f '{{.State.Pid}}' app");
+        await Shell(Home, "kill -STOP $(cat /run/docker.pid)");
+        try
+        {
+            await Nat.Run("stop", Home, "meshnet");
+            await Nat.Run("start", Home, "meshnet");
+
+            await Shows(Home, $"nsenter -n -t {process} dig +short +time=9 @127.0.0.11 outside.example", "203.0.113.10");
+        }
+        finally
+        {
+            await Shell(Home, "kill -CONT $(cat /run/docker.pid)");
+        }
+    }
+
+    [LongFact]
+    public async Task The_suggestion_for_a_job_that_has_ended_keeps_its_exit_host()
+    {
+        await Offer(Edge, "internet");
+        string entry = $"internet@{Nat[Edge].Name}";
+        string options = $"--name nightly --network {NatLab.Network} -l meshnet.watch=true -l meshnet.egress={entry}";
+        await Shows(Home, $"docker run --rm {options} lab {Whoami}", Nat[Edge].Address);
+
+        await Shows(Home, "meshnet policy suggest", $"meshnet.egress: '{entry} tcp/80'");
+    }
+
+    [LongFact]
     public async Task A_container_reaches_the_lan_of_another_site_through_a_relay()
     {
         await Offer(Home, "internet, 192.168.1.0/24");

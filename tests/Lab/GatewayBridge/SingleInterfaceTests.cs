@@ -115,6 +115,46 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
     }
 
+    [Fact]
+    public async Task A_port_at_the_loopback_is_closed_to_a_neighbour()
+    {
+        await Create("inner");
+        await Serve(Edge, "db", "--network", "inner", "-p", "127.0.0.1:8040:80", "-p", "8041:80");
+        Afterwards(() => Shell(Edge, "ip netns delete lan"));
+        await Shell(Edge, """
+            ip netns add lan
+            ip link add lan0 up type veth peer eth0 netns lan
+            ip address add 192.168.77.1/24 dev lan0
+            ip -n lan address add 192.168.77.2/24 dev eth0
+            ip -n lan link set eth0 up
+            ip -n lan route add default via 192.168.77.1
+            ip netns exec lan sysctl -w net.ipv4.conf.eth0.route_localnet=1
+            """);
+
+        await Shows(Edge, "curl -sS -m 3 127.0.0.1:8040", "db");
+        Assert.Equal("db", await Shell(Edge, "ip netns exec lan curl -sS -m 3 192.168.77.1:8041"));
+        (await Nat[Edge].Exec("sh", "-c", "ip netns exec lan curl -sS -m 1 127.0.0.1:8040")).Complains("(28)");
+    }
+
+    [Fact]
+    public async Task A_list_holds_while_docker_replaces_the_interface_by_its_gateway_link()
+    {
+        await Create("brief");
+        Afterwards(() => Nat[Edge].Docker("rm", "-f", "noisy"));
+        string options = "--name noisy --network brief -l 'meshnet.egress=internet tcp/80'";
+        await Shell(Edge, $"docker run -d {options} lab sleep 1000; docker network connect {NatLab.Network} noisy");
+
+        string report = await Shell(Edge, """
+            nsenter -n -t $(docker inspect -f '{{.State.Pid}}' noisy) timeout -s INT 60 ping -q -i 0.002 203.0.113.10 &
+            docker network disconnect brief noisy
+            docker exec noisy curl -sS -m 5 203.0.113.10/cgi-bin/address
+            kill -ALRM $!
+            wait
+            """);
+
+        Assert.Matches(@"[1-9]\d* packets transmitted, 0 received", report);
+    }
+
     [LongFact]
     public async Task A_host_of_the_last_release_has_two_interfaces_and_status_says_so()
     {
