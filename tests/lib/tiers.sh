@@ -10,10 +10,10 @@ long_always=(
   MachineTests.An_upgrade_and_the_way_back_lose_no_packet
 )
 
-# CI has time for the long tests of one more class, so each class is a share. Two do not fit, and only --long and
-# --release run them: ComposeLabTests compiles the native program three times, and LimitTests starts 1,900 containers.
+# CI has time for the long tests of one more class, so each class is a share. Three do not fit, and only --long and
+# --release run them: ComposeLabTests and DaemonTests compile the program again, and LimitTests starts 1,900 containers.
 long_classes_in() {
-  grep -rlsE --include='*Tests.cs' --exclude={ComposeLab,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$@" |
+  grep -rlsE --include='*Tests.cs' --exclude={ComposeLab,Daemon,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$@" |
     sed 's#.*/##; s/\.cs$//' | grep -vxFf <(printf '%s\n' "${long_always[@]}") | LC_ALL=C sort -u
 }
 mapfile -t long_classes < <(long_classes_in "$repository/tests")
