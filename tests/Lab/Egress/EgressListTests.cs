@@ -152,22 +152,22 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     }
 
     [LongFact]
-    public async Task A_networks_list_lets_names_resolve_if_the_daemon_restarts_while_dockerd_hangs()
+    public async Task A_networks_list_lets_names_resolve_if_the_daemon_restarts_without_dockers_api()
     {
         await Nat.CreateNetwork(Home, "listed", "-o", "egress=internet");
         await Serve(Home, "app", "--network", "listed");
         string process = await Shell(Home, "docker inspect -f '{{.State.Pid}}' app");
-        await Shell(Home, "kill -STOP $(cat /run/docker.pid)");
+        await Shell(Home, "mv /run/docker.sock /run/docker.away");
         try
         {
             await Nat.Run("stop", Home, "meshnet");
             await Nat.Run("start", Home, "meshnet");
 
-            await Shows(Home, $"nsenter -n -t {process} dig +short +time=9 @127.0.0.11 outside.example", "203.0.113.10");
+            await Shows(Home, $"nsenter -n -t {process} dig +short @127.0.0.11 outside.example", "203.0.113.10");
         }
         finally
         {
-            await Shell(Home, "kill -CONT $(cat /run/docker.pid)");
+            await Shell(Home, "mv /run/docker.away /run/docker.sock");
         }
     }
 

@@ -145,11 +145,14 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         await Shell(Edge, $"docker run -d {options} lab sleep 1000; docker network connect {NatLab.Network} noisy");
 
         string report = await Shell(Edge, """
-            nsenter -n -t $(docker inspect -f '{{.State.Pid}}' noisy) timeout -s INT 60 ping -q -i 0.002 203.0.113.10 &
+            process=$(docker inspect -f '{{.State.Pid}}' noisy)
+            nsenter -n -t $process timeout -s INT 60 stdbuf -oL ping -q -i 0.002 203.0.113.10 >/run/pings &
+            timeout 20 sh -c 'until grep -q PING /run/pings; do :; done'
             docker network disconnect brief noisy
             docker exec noisy curl -sS -m 5 203.0.113.10/cgi-bin/address
             kill -ALRM $!
             wait
+            cat /run/pings
             """);
 
         Assert.Matches(@"[1-9]\d* packets transmitted, 0 received", report);

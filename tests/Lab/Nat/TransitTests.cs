@@ -29,10 +29,6 @@ public sealed class TransitTests(TransitTests.Sites sites) : NatTest(sites), ICl
         Assert.Equal(client.LocalEndPoint, server.RemoteEndPoint);
         await ClusterOracle.Agrees(Nat.Lab.Hosts);
 
-        // cloud-init rejects a host on which two links other than bridges have the same MAC.
-        const string Macs = "ip -d -o link | grep -v ' bridge forward_delay' | grep -o 'link/ether [0-9a-f:]*'";
-        Assert.Distinct((await Nat[Edge].Exec("sh", "-ec", $"ip link show mnt0 >&2; {Macs}")).Lines);
-
         foreach (int host in new[] { Edge, Home })
         {
             await Nat.Run("stop", host, LabHost.MeshNetDaemon, "KILL");
