@@ -4,7 +4,7 @@ namespace MeshNet.Linux.Routes;
 /// <param name="Destination">0.0.0.0/0 or ::/0 for the default route.</param>
 public sealed record Route(IPNetwork Destination)
 {
-    /// <summary>The kernel's largest route MTU. It is locked, so that path MTU discovery does not lower it.</summary>
+    /// <summary>The kernel's largest route MTU.</summary>
     public const int UnlimitedMtu = 65_520;
 
     /// <summary>Null for the main table.</summary>
@@ -24,6 +24,9 @@ public sealed record Route(IPNetwork Destination)
 
     /// <summary>Null: the link's.</summary>
     public int? Mtu { get; init; }
+
+    /// <summary>A return path's MTU exceeds its link's, and path MTU discovery must not lower it.</summary>
+    public bool LocksMtu => Mtu == UnlimitedMtu || TransitAddresses.V6.ReturnPaths.Contains(Destination.BaseAddress);
 
     /// <summary>Treat the gateway as on-link, although no subnet of the link contains it.</summary>
     public bool OnLink { get; init; }

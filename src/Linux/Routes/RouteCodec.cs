@@ -58,7 +58,7 @@ internal static class RouteCodec
                 using (request.Nested(RTA_METRICS))
                 {
                     request.Attribute(RTAX_MTU, mtu);
-                    if (mtu == Route.UnlimitedMtu)
+                    if (route.LocksMtu)
                     {
                         request.Attribute(RTAX_LOCK, 1 << RTAX_MTU);
                     }

@@ -8,6 +8,8 @@ namespace MeshNet.Linux.Transit;
 /// <summary>The routes to the peers on the transit links.</summary>
 internal static class TransitRoutes
 {
+    private const int EthernetMtu = 1500;
+
     /// <summary>
     /// A route to one of the <see cref="TransitAddresses"/>. It is in the local table, which the kernel consults before
     /// the table of any VPN.
@@ -31,7 +33,9 @@ internal static class TransitRoutes
             if (hasIpv6)
             {
                 wanted.Add(To(TransitPlan.Ipv6Of(peer.Address), link));
-                wanted.Add(ReturnPath(TransitAddresses.V6, peer, link));
+
+                // A bridge reassembles a container's fragments and forgets their size, and no IPv6 router fragments.
+                wanted.Add(ReturnPath(TransitAddresses.V6, peer, link) with { Mtu = Math.Max(linkMtu, EthernetMtu) });
             }
         }
 
