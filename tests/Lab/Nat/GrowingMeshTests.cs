@@ -23,7 +23,7 @@ public sealed class GrowingMeshTests
         await nat.Talk(1, 2);
         await Eventually.Prints("status suggests a join", () => nat[3].MeshNet("status"), text => text.Contains("meshnet join ADDRESS", StringComparison.Ordinal), NatLab.Timeout);
         string answer = (await nat[3].MeshNet("join", "192.0.2.77")).Output;
-        Assert.Contains("other hosts of the mesh at 192.0.2.77", answer, StringComparison.Ordinal);
+        Assert.Contains("calling 192.0.2.77", answer, StringComparison.Ordinal);
         await nat.AllTalk();
     }
 
