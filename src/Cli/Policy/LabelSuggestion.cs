@@ -18,7 +18,10 @@ public static class LabelSuggestion
     private static SuggestedLabels OfService(ContainerAccess[] replicas)
     {
         ConnectionRow[] all = [.. replicas.SelectMany(one => one.Connections)];
-        ConnectionRow[] allowed = [.. all.Where(row => row.Allowed)];
+
+        // A trace pings in both directions, which must not open every port.
+        ConnectionRow[] pings = [.. all.Where(row => row is { Allowed: true, Inbound: true, What: "ping" })];
+        ConnectionRow[] allowed = [.. all.Where(row => row.Allowed).Except(pings)];
         EgressList[] lists = [.. replicas.Select(one => one.Egress).OfType<string>().Select(EgressList.Parse)];
         string allow = Entries(allowed.Where(row => row.Inbound), SendersOf);
         string egress = Entries(allowed.Where(row => !row.Inbound), row => DestinationsOf(row, lists));
@@ -27,6 +30,8 @@ public static class LabelSuggestion
             .. replicas.Where(one => one.Incomplete).Select(one => $"{one.Container} has more peers than are recorded"),
             .. replicas.Where(one => one.Bypass is not null)
                 .Select(one => $"some connections of {one.Container} are not seen, because {one.Bypass}"),
+            all.Length == 0 ? "no connection is recorded, so these labels allow none" : null,
+            List("left out, as it needs an entry for all ports", pings),
             List("refused, and left out", all.Where(row => !row.Allowed)),
             List("left out, as no rule names the sender", allowed.Where(row => row.Inbound && !SendersOf(row).Any())),
             List("only an entry for all ports allows", allowed.Where(row => PortRange.ParseLabel(row.What) is null)),

@@ -13,6 +13,9 @@ namespace MeshNet.Features.Egress;
 /// <summary>Only a container's own host knows its label, so other hosts ask it through this route.</summary>
 internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
 {
+    /// <summary>Tells a mistyped name from a host that does not answer.</summary>
+    public const string Unresolved = "is no container, and has no address in";
+
     public static string RouteOf(string endpoint, string address, string port) =>
         $"egress/{endpoint}/{Uri.EscapeDataString(address)}?port={Uri.EscapeDataString(port)}";
 
@@ -107,7 +110,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         }
 
         return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false)
-            ?? throw ControlException.NotFound($"'{name}' is no container, and has no address in {endpoint.Title}");
+            ?? throw ControlException.NotFound($"'{name}' {Unresolved} {endpoint.Title}");
     }
 
     private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(

@@ -62,6 +62,8 @@ internal sealed class EgressTrace : IFeatureTrace
             await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer).ConfigureAwait(false);
         Problem? fault = answer switch
         {
+            null when error.Contains(EgressApi.Unresolved, StringComparison.Ordinal) =>
+                throw ControlException.NotFound(error),
             null => TraceProblems.HostSilent.Raise(from.Node, ("", from.Node, error)),
             { Bypass: { } bypass } => EgressProblems.NotEnforced.Raise(from.Name, (from.Name, bypass)),
             { Allowed: true } or { DryRun: true } => null,

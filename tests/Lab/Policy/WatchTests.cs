@@ -54,6 +54,7 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
                   meshnet.allow: 'from:web tcp/6379'
                   meshnet.egress: 'none'
               'proxy':  # on shop
+                # no connection is recorded, so these labels allow none
                 labels:
                   meshnet.allow: ''
                   meshnet.egress: 'none'
@@ -62,6 +63,9 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
                   meshnet.allow: 'from:proxy tcp/80'
                   meshnet.egress: 'outside.example tcp/80'
             """, labels);
+
+        CommandResult typo = await Node2.MeshNet("trace", "web-1", "nosuch.example:80");
+        typo.Complains("meshnet: 'nosuch.example' is no container");
 
         await Up(labels);
         Assert.False((await Node1.In("proxy-1", "timeout", "2", "redis-cli", "-h", "db", "ping")).Ok);

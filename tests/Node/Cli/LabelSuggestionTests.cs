@@ -14,7 +14,8 @@ public sealed class LabelSuggestionTests
             Web(From("proxy", "tcp/81"), From("probe", "ping"), From("other", "tcp/22") with { Allowed = false }),
         ]));
 
-        Assert.Equal("from:probe, from:proxy tcp/80-81", labels.Allow);
+        Assert.Equal("from:proxy tcp/80-81", labels.Allow);
+        Assert.Contains("left out, as it needs an entry for all ports: ping from probe", labels.Notes);
         Assert.Equal("10.0.0.1 tcp/22, a.example tcp/443", labels.Egress);
         Assert.Contains("refused, and left out: tcp/22 from other", labels.Notes);
     }
@@ -46,6 +47,7 @@ public sealed class LabelSuggestionTests
             ---
             services:
               'web':  # on x\u000ay: z
+                # no connection is recorded, so these labels allow none
                 labels:
                   meshnet.allow: ''
                   meshnet.egress: 'none'
