@@ -51,6 +51,9 @@ public sealed record StatusReport(
     /// <summary>The networks on which this host has an address. Earlier versions omit it.</summary>
     public ImmutableArray<ExposureRow> Exposed { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>The mesh's edges. Earlier versions omit it.</summary>
+    public ImmutableArray<EdgeRow> Edges { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>How many hosts have joined the admin cluster; null if <c>meshnet.admin.enabled</c> is off.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Admin { get; init; }

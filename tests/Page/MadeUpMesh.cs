@@ -78,6 +78,8 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>As with <c>admin.enabled = off</c>.</summary>
     public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
+    public void AddEdge(EdgeRow edge) => _control.Status = _control.Status! with { Edges = [edge] };
+
     public void AddClient()
     {
         NetworkView network = View.Networks.Values.First();

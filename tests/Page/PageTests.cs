@@ -36,6 +36,21 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     [BrowserFact]
+    public async Task Edges_are_shown_once_there_is_one()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+        await Expect(page.Locator("#verdict")).ToHaveTextAsync("3 problems");
+        await Expect(page.Locator("#edges")).ToBeHiddenAsync();
+
+        _mesh.AddEdge(new("cloud", "203.0.113.7:7951", ["80/tcp", "443/tcp"], ["docker-node1"], "unreachable"));
+        await page.ReloadAsync();
+
+        await Expect(page.Locator("#edge-list tr > *"))
+            .ToHaveTextAsync(["cloud", "203.0.113.7:7951", "80/tcp, 443/tcp", "docker-node1", "unreachable"]);
+        await Expect(page.Locator("#edges")).ToBeVisibleAsync();
+    }
+
+    [BrowserFact]
     public async Task Clients_are_shown_once_there_is_one()
     {
         IPage page = await browser.OpenAsync(_mesh);

@@ -82,7 +82,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     }
 
     protected override bool IsAffected(MeshView former, MeshView view) =>
-        !ReferenceEquals(former.Attributes, view.Attributes) || !HostPaths.AreSame(former, view);
+        !ReferenceEquals(former.Attributes, view.Attributes) || !HostPaths.AreSame(former, view)
+        || former.Edges != view.Edges;
 
     protected override KernelResult Apply(EgressPlan desired) => _kernel.Reconcile(desired);
 

@@ -16,7 +16,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends)
 
         foreach (string name in service.Members.Any(member => member.Host == view.Self) ? service.Hosts ?? [] : [])
         {
-            if (!view.Nodes.Values.Any(host => IngressService.IsNamed(host, name)))
+            if (!view.Nodes.Values.Any(host => IngressService.IsNamed(host, name)) && view.EdgeNamed(name) is null)
             {
                 yield return IngressProblems.UnknownHost.Raise($"{port} {name}", (port, service.Name, name));
             }

@@ -38,7 +38,7 @@ public sealed class TransitActor : Reconciler<TransitPlan>
         bool hadIngress = !_services.All.IsEmpty;
         return HasIngress(view) != hadIngress || !HostPaths.AreSame(former, view)
             || BridgePlan.IsWanted(former) != BridgePlan.IsWanted(view)
-            || !ReferenceEquals(former.Attributes, view.Attributes);
+            || !ReferenceEquals(former.Attributes, view.Attributes) || former.Edges != view.Edges;
     }
 
     protected override TransitPlan? Desire() =>

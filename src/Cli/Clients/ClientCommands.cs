@@ -31,7 +31,7 @@ public static class ClientCommands
         {
             Description = "The device keeps its own DNS servers, and reaches containers only by address",
         };
-        Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT]" };
+        Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT] or an edge's name" };
         Option<bool> qr = new("--qr") { Description = "Also print a QR code, on standard error" };
         Command command = new("add", "Add a client to this host and print its configuration")
         {

@@ -151,6 +151,11 @@ public static class StatusCommand
             Line("exposed", $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}");
         }
 
+        foreach (EdgeRow edge in status.Edges)
+        {
+            Line("edge", $"{edge.Name} at {edge.Address}: {edge.Summary()}");
+        }
+
         if (status.Admin is { } admin && !(isTerminal && IsComplete(admin)))
         {
             Line("admin", isTerminal ? $"{admin} (the admin cluster serves --all, trace and the web page; containers do not need it)" : admin);

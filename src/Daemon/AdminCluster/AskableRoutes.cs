@@ -28,6 +28,8 @@ internal static class AskableRoutes
         ("GET", "/meshnet/ingress"),
         ("GET", "/meshnet/bridges"),
         ("GET", "/meshnet/clients"),
+        ("GET", "/meshnet/edges"),
+        ("GET", "/meshnet/edge-visitors/*"),
         ("GET", "/meshnet/invitations"),
         ("POST", "/meshnet/log-level"),
         ("GET", "/meshnet/trace/*/*/half"),

@@ -6,6 +6,7 @@ import { showClients } from './clients.js';
 import { Containers } from './containers.js';
 import { ask, repeat } from './daemon.js';
 import { byId, number, plural } from './dom.js';
+import { showEdges } from './edges.js';
 import { listen } from './events.js';
 import { Hosts } from './hosts.js';
 import { Networks, showAccess } from './networks.js';
@@ -65,6 +66,7 @@ async function refresh() {
   byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(countContainers(endpoints), 'container')}`;
   hosts.show(nodes);
   containers.show(endpoints);
+  showEdges(status.Edges ?? []);
   show();
   if (isInMesh) {
     await networks.show(rows);

@@ -81,6 +81,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
                 GatewayLinks.Bridge,
                 OverlayNames.PlainTransit,
                 OverlayNames.TunnelTransit,
+                .. mesh.Edges.Select(edge => edge.Interface).OfType<string>(),
                 .. own.Select(endpoint => IngressLinks.NameOf(endpoint.Container)),
                 .. used.SelectMany(id => OverlayNames.HostLinksOf(id)),
                 .. ids.SelectMany(id => new[] { OverlayLinks.NameOf(id), OverlayLinks.HostEndOf(id), GatewayLinks.NameOf(id) }),

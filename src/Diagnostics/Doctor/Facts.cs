@@ -22,6 +22,8 @@ public sealed record MeshFacts(
 
     public ImmutableArray<PortRange> OpenIngress { get; init; } = [];
 
+    public ImmutableArray<EdgeRow> Edges { get; init; } = [];
+
     /// <inheritdoc cref="StatusReport.External"/>
     public string? External { get; init; }
 
@@ -73,6 +75,7 @@ public sealed record MeshFacts(
         {
             OpenIngress = [.. ingress.Where(row => row.Open).Select(row => PortRange.Parse(row.Port)!.Value)],
             External = status.External,
+            Edges = status.Edges,
             Pings = [.. await pings.ConfigureAwait(false)],
         };
 

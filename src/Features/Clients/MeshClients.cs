@@ -5,6 +5,7 @@ using MeshNet.Cli.Clients;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Edges;
 
 namespace MeshNet.Features.Clients;
 
@@ -21,7 +22,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     public async Task<ClientConfiguration> AddAsync(ClientRequest request, CancellationToken cancellation)
     {
         AddClient asked = Read(request);
-        string endpoint = EndpointOf(await ViewAsync(cancellation).ConfigureAwait(false), request.Endpoint);
+        string endpoint = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
 
         // Not cancelled from here on: a client whose configuration nobody has would only block its name.
         await presence.AskAsync<Acknowledged>(asked, CancellationToken.None).ConfigureAwait(false);
@@ -127,6 +128,23 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     {
         Traffic = traffic is null ? null : new(traffic.LastHandshake?.UtcDateTime, traffic.Received, traffic.Sent),
     };
+
+    /// <summary>An edge reaches the clients' port only on a host where a client has named it.</summary>
+    private async Task<string> OpenEndpointAsync(string given, CancellationToken cancellation)
+    {
+        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        if (view.EdgeNamed(given) is not { } edge)
+        {
+            return EndpointOf(view, given);
+        }
+
+        EdgeHost own = edge.Find(view.Self) ?? throw ControlException.Conflict(
+            $"the file of edge {edge.Name} lacks this host: run 'meshnet edge renew {edge.Name}' first",
+            RefusalCode.WrongHost);
+        DescribeAttribute use = new(EdgeMembers.ClientsAttribute(edge), "true");
+        await presence.AskAsync<Acknowledged>(use, cancellation).ConfigureAwait(false);
+        return $"{edge.Address}:{own.ClientPort}";
+    }
 
     private string EndpointOf(MeshView view, string given) =>
         given.Length > 0 ? ClientText.Endpoint(given, port)

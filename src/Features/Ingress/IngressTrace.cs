@@ -75,7 +75,9 @@ internal sealed class IngressTrace : IFeatureTrace
             await hosts.AskAsync(entry, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
         PortRange port = TraceTarget.ParsePort(ends.Port!);
         IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
-        string state = row?.Error ?? "is not known there";
+        string state = row is { Open: false, Edges: [string edge, ..] }
+            ? $"{IngressRows.Closed}it opens on an edge, so trace {edge}:{port}"
+            : row?.Error ?? "is not known there";
         Problem? fault = state switch
         {
             _ when rows is null => TraceProblems.HostSilent.Raise(entry.Node, ("", entry.Node, error)),
@@ -119,7 +121,7 @@ internal sealed class IngressTrace : IFeatureTrace
             .FirstOrDefault();
     }
 
-    private static TraceEnd EndAt(MeshView view, NodeId host)
+    public static TraceEnd EndAt(MeshView view, NodeId host)
     {
         string name = TracePair.NameOf(view, host);
         return new($"{host}", name, name, host == view.Self, $"{host}");

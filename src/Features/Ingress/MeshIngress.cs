@@ -1,3 +1,4 @@
+using MeshNet.Actors.Edges;
 using MeshNet.Actors.Ingress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -18,6 +19,14 @@ internal sealed class MeshIngress(IMeshAccess mesh) : IMeshIngress
         IngressStatus status = await mesh
             .AskAsync<IngressActor, IngressStatus>("the ingress actor", new GetIngressStatus(), cancellation)
             .ConfigureAwait(false);
-        return [.. IngressRows.Of(status, view, mesh.Problems)];
+        if (view.Edges.IsEmpty)
+        {
+            return [.. IngressRows.Of(status, view, mesh.Problems)];
+        }
+
+        EdgesStatus edges = await mesh
+            .AskAsync<EdgesActor, EdgesStatus>("the edges' actor", new GetEdgesStatus(), cancellation)
+            .ConfigureAwait(false);
+        return [.. status.Ports.Select(port => EdgePortRows.Of(port, edges, view, mesh.Problems))];
     }
 }

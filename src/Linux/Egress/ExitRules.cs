@@ -59,7 +59,7 @@ internal static class ExitRules
     {
         string isTagged = EgressTag.Is(EgressVerdict.Exit);
         string isSent = $"{FirewallMark.IsExitConnection} ct mark != {FirewallMark.ServedByExit}";
-        string choose = $"ct mark set {EgressTag.Number} {Map(transit.Peers, peer => $"0x{peer.Zone:x}", MarkOf)}";
+        string choose = $"ct mark set {EgressTag.Number} {Map(transit, peer => $"0x{peer.Zone:x}", MarkOf)}";
         return $$"""
             {{EgressRules.AnchorSet}}
             chain keep_destination {
@@ -70,14 +70,14 @@ internal static class ExitRules
                 ct state != established {{choose}}
                 meta l4proto != tcp {{choose}}
                 {{EgressTag.Restore("ip ttl")}}
-                ip daddr set ct mark {{Map(transit.Peers, MarkOf, NextHop)}} meta priority set 0 meta mark set 0 accept
+                ip daddr set ct mark {{Map(transit, MarkOf, NextHop)}} meta priority set 0 meta mark set 0 accept
                 drop
             }
             # TCP's segments are clamped. A server would not repeat a reply that is too large for the path.
             # On a host without an IPv4 default route, a reply needs another source to pass the reverse path filter.
             chain replies {
-                {{IsServed}} meta l4proto != tcp ip daddr set ip daddr {{Map(transit.Peers, AddressOf, NextHop)}}
-                {{isSent}} fib saddr oif missing ip saddr set ct mark {{Map(transit.Peers, MarkOf, ReturnPathTo)}}
+                {{IsServed}} meta l4proto != tcp ip daddr set ip daddr {{Map(transit, AddressOf, NextHop)}}
+                {{isSent}} fib saddr oif missing ip saddr set ct mark {{Map(transit, MarkOf, ReturnPathTo)}}
             }
             chain prerouting {
                 type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
@@ -166,7 +166,6 @@ internal static class ExitRules
     private static string MarkOf(TransitPeer peer) =>
         $"0x{Convert.ToUInt32(FirewallMark.ServedByExit, 16) | peer.Zone:x}";
 
-    private static string Map(
-        ImmutableArray<TransitPeer> peers, Func<TransitPeer, string> key, Func<TransitPeer, string> value) =>
-        $"map {{ {string.Join(", ", peers.Select(peer => $"{key(peer)} : {value(peer)}"))} }}";
+    private static string Map(TransitPlan transit, Func<TransitPeer, string> key, Func<TransitPeer, string> value) =>
+        $"map {{ {string.Join(", ", transit.PeersAndEdges.Select(peer => $"{key(peer)} : {value(peer)}"))} }}";
 }

@@ -51,6 +51,12 @@ public static class OverlayNames
     /// <summary>The transit link to tunnelled hosts, whose socket is in the tunnel's namespace.</summary>
     public const string TunnelTransit = TransitPrefix + "1";
 
+    /// <summary>The name prefix of the transit link to an edge's namespace; digits of the edge's key follow.</summary>
+    public const string EdgeLinkPrefix = TransitPrefix + "e";
+
+    /// <summary>The same for the WireGuard device in that namespace, and for the namespace's file.</summary>
+    public const string EdgeDevicePrefix = "mnwge";
+
     /// <summary>The name prefix of an ingress link in the host's namespace; digits of the container's id follow.</summary>
     public const string IngressPrefix = "mni";
 

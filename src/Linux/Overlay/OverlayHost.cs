@@ -23,8 +23,9 @@ public sealed class OverlayHost : IHostNamespace, IDisposable
         Namespace = hostNamespace;
         NamespaceDirectory = namespaceDirectory;
         Netlink = RoutingNetlink.Open(hostNamespace);
-        Tunnel = new TunnelEnd(this, wireGuard ?? new KernelWireGuard(), tunnelDevice);
-        Clients = new ClientGateway(this, wireGuard ?? new KernelWireGuard());
+        WireGuard = wireGuard ?? new KernelWireGuard();
+        Tunnel = new TunnelEnd(this, WireGuard, tunnelDevice);
+        Clients = new ClientGateway(this, WireGuard);
     }
 
     public string NamespaceDirectory { get; }
@@ -33,6 +34,8 @@ public sealed class OverlayHost : IHostNamespace, IDisposable
     public RoutingNetlink Netlink { get; }
 
     public NetworkNamespace Namespace { get; }
+
+    public IWireGuard WireGuard { get; }
 
     /// <summary>The underlay of encrypted overlays.</summary>
     public TunnelEnd Tunnel { get; }
@@ -46,7 +49,9 @@ public sealed class OverlayHost : IHostNamespace, IDisposable
 
     /// <summary>The names of the overlays that this host has a namespace for, sorted.</summary>
     public IReadOnlyList<string> ListNetworks() => Directory.Exists(NamespaceDirectory)
-        ? [.. Directory.GetFiles(NamespaceDirectory).Select(path => Path.GetFileName(path)).Except([TunnelEnd.Device, ClientGateway.Device]).Order(StringComparer.Ordinal)]
+        ? [.. Directory.GetFiles(NamespaceDirectory).Select(path => Path.GetFileName(path)).Except([TunnelEnd.Device, ClientGateway.Device])
+            .Where(name => !name.StartsWith(OverlayNames.EdgeDevicePrefix, StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal)]
         : [];
 
     /// <summary>A handle on the overlay of that name. Opening it creates nothing.</summary>

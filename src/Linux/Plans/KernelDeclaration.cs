@@ -8,6 +8,8 @@ public enum KernelPlace
     Network,
     Tunnel,
     Clients,
+    Edge,
+    EdgeServer,
     Container,
 }
 

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Edges;
 using MeshNet.Linux.Overlay;
 
 namespace MeshNet.Linux.Reset;
@@ -20,6 +21,8 @@ public static class OverlayCleanup
 
         result.TryEdit(KernelObject.Link, "tunnel", () => host.Tunnel.Delete() ? "removed the tunnel of encrypted overlays" : null);
         result.TryEdit(KernelObject.Link, "clients", () => host.Clients.Delete() ? "removed the namespace of WireGuard clients" : null);
+        using EdgeTunnels edges = new(host);
+        result.Add(edges.Remove());
         if (Directory.Exists(host.NamespaceDirectory) && !Directory.EnumerateFileSystemEntries(host.NamespaceDirectory).Any())
         {
             Remove($"directory {host.NamespaceDirectory}", () => Directory.Delete(host.NamespaceDirectory));

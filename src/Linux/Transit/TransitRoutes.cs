@@ -26,7 +26,7 @@ internal static class TransitRoutes
         List<Route> wanted = [];
         foreach (TransitPeer peer in plan.Peers.Where(peer => peer.IsTunnelled == isTunnel))
         {
-            wanted.Add(ToPeer(peer, link) with { Mtu = peer.Mtu < linkMtu ? peer.Mtu : null });
+            wanted.Add(ToPeer(plan, peer, link) with { Mtu = peer.Mtu < linkMtu ? peer.Mtu : null });
             wanted.Add(ReturnPath(TransitAddresses.V4, peer, link));
             if (hasIpv6)
             {
@@ -64,11 +64,12 @@ internal static class TransitRoutes
 
     /// <summary>
     /// VXLAN over IPv6 is not fragmented, so packets for other destinations take this route too, for its MTU. Without a
-    /// gateway, the kernel would ask for those destinations by ARP.
+    /// gateway, the kernel would ask for those destinations by ARP, and for the masked one of an edge's packets.
     /// </summary>
-    private static Route ToPeer(TransitPeer peer, int link) => peer.Vtep.AddressFamily == AddressFamily.InterNetworkV6
-        ? To(peer.Address, link) with { Gateway = peer.Address, OnLink = true }
-        : To(peer.Address, link);
+    private static Route ToPeer(TransitPlan plan, TransitPeer peer, int link) =>
+        peer.Vtep.AddressFamily == AddressFamily.InterNetworkV6 || !plan.Edges.IsEmpty
+            ? To(peer.Address, link) with { Gateway = peer.Address, OnLink = true }
+            : To(peer.Address, link);
 
     private static bool IsOfPeer(PolicyRule rule) =>
         rule.Mark == rule.Table && TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Table));
@@ -77,7 +78,7 @@ internal static class TransitRoutes
     /// The route has no MTU, because an ICMP "too big" would quote its destination instead of the client's address.
     /// TCP's segments are clamped, and a larger datagram travels in fragments of the VXLAN packet.
     /// </summary>
-    private static Route ReturnPath(TransitAddresses family, TransitPeer peer, int link) =>
+    public static Route ReturnPath(TransitAddresses family, TransitPeer peer, int link) =>
         To(family.ReturnPathTo(peer), link) with
         {
             Gateway = family.Of(peer.Address),

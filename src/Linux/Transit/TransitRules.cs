@@ -123,5 +123,5 @@ public static class TransitRules
 
     private static string Map<TKey, TValue>(
         TransitPlan plan, Func<TransitPeer, TKey> key, Func<TransitPeer, TValue> value) =>
-        $"map {{ {string.Join(", ", plan.Peers.Select(peer => $"{key(peer)} : {value(peer)}"))} }}";
+        $"map {{ {string.Join(", ", plan.PeersAndEdges.Select(peer => $"{key(peer)} : {value(peer)}"))} }}";
 }

@@ -19,6 +19,9 @@ public static class HookPriority
     /// <summary>A UDP reply gets the source that conntrack expects.</summary>
     public const string IngressUdpSource = "-350";
 
+    /// <summary>A packet from an edge gets its destination back before its conntrack zone is chosen.</summary>
+    public const string EdgeUnmask = "-310";
+
     /// <summary>Marks are set before Docker's raw table and the VXLAN port's guard read them.</summary>
     public const string MarkBeforeRaw = "-301";
 
@@ -58,6 +61,9 @@ public static class HookPriority
     /// <summary>Hairpin packets are marked after every DNAT.</summary>
     public const string HairpinMark = "-90";
 
+    /// <summary>An edge's server forwards only what its own Docker and firewalld did not translate.</summary>
+    public const string EdgeServerPorts = "-50";
+
     /// <summary>Marks are set, and links checked, just before Docker's FORWARD chain.</summary>
     public const string BeforeFilter = "-1";
 
@@ -78,6 +84,9 @@ public static class HookPriority
 
     /// <summary>An ingress packet gets its true destination and its TTL after every SNAT.</summary>
     public const string IngressDelivery = "301";
+
+    /// <summary>A packet from an edge loses its destination after every rule that reads it.</summary>
+    public const string EdgeMask = "302";
 
     /// <summary>An ingress packet gets its container's alias after all that Docker and VPNs do before routing.</summary>
     public const string IngressAlias = "399";
@@ -243,6 +252,12 @@ public static class ReservedRange
 
     /// <summary>On the host: the aliases of the containers with ingress ports.</summary>
     public static readonly IPNetwork IngressLinks = IPNetwork.Parse("252.0.0.0/8");
+
+    /// <summary>On the host: both ends of the veth to each edge's namespace.</summary>
+    public static readonly IPNetwork EdgeLinks = IPNetwork.Parse("253.0.0.0/8");
+
+    /// <summary>In an edge's namespace, and on its server: the addresses inside the tunnel.</summary>
+    public static readonly IPNetwork EdgeTunnel = IPNetwork.Parse("254.0.0.0/15");
 
     /// <summary>The prefix of the IPv6 counterparts of the transit and ingress addresses.</summary>
     public static readonly IPNetwork TransitIpv6 = IPNetwork.Parse("fd6d:6573:686e::/96");

@@ -12,6 +12,8 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
     /// <limit of="Hosts" beyond="a hop in clear goes to the other host's own port, and hides the client's address">Hosts among which ingress keeps the client's address</limit>
     public const int PlainHostsMax = 128;
 
+    public const int EdgeMtu = 1500;
+
     /// <summary>The kernel takes IPv6 from a link with a smaller MTU.</summary>
     private const int Ipv6MtuMin = 1280;
 
@@ -23,6 +25,11 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
 
     /// <summary>This host forwards IPv6, so its links carry that too, if their MTU allows it.</summary>
     public bool HasIpv6 { get; init; }
+
+    /// <summary>The namespaces of this host's tunnels to edges. Each is a peer on a veth of its own.</summary>
+    public ValueArray<TransitPeer> Edges { get; init; }
+
+    public ImmutableArray<TransitPeer> PeersAndEdges => [.. Peers, .. Edges];
 
     /// <param name="hasIngress">The mesh has an ingress port. Nothing else needs the link to plain peers.</param>
     /// <returns>Null if this host has no peer on them.</returns>
@@ -44,7 +51,14 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
                where isTunnelled || hasIngress
                select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container),
         ];
-        return peers.IsEmpty ? null : new(paths.AddressesOf(view.Self).Source, self.Vtep, WithZones(peers)) { OtherSource = paths.OtherSource };
+        IEnumerable<TransitPeer> edges = view.Edges.Where(edge => edge.Find(view.Self) is not null)
+            .Select(edge => new TransitPeer(edge.PeerAddress, edge.PeerAddress, IsTunnelled: false, EdgeMtu));
+        ImmutableArray<TransitPeer> all = WithZones([.. peers, .. edges]);
+        return all.IsEmpty ? null : new(paths.AddressesOf(view.Self).Source, self.Vtep, all[..peers.Length])
+        {
+            OtherSource = paths.OtherSource,
+            Edges = all[peers.Length..],
+        };
     }
 
     /// <summary>Where the VXLAN packets to a host go; null if no transit link leads there.</summary>

@@ -43,6 +43,7 @@ public static class RecordCodec
         RecordKind.VirtualIp => VirtualIpRecord.Decode(value),
         RecordKind.Listening => ListeningRecord.Decode(value),
         RecordKind.Attributes => AttributesRecord.Decode(value),
+        RecordKind.Edge => EdgeRecord.Decode(value),
         _ => null,
     };
 }

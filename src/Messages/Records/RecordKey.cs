@@ -191,4 +191,7 @@ public enum RecordKind : byte
 
     /// <summary>What this host's features tell the other hosts.</summary>
     Attributes = 44,
+
+    /// <summary>The newest state of an edge that this host knows.</summary>
+    Edge = 45,
 }

@@ -58,6 +58,12 @@ public sealed record MeshView(
     public ImmutableSortedDictionary<NodeId, AttributesRecord> Attributes { get; init; } =
         ImmutableSortedDictionary<NodeId, AttributesRecord>.Empty;
 
+    /// <summary>The edges that are not removed, by name.</summary>
+    public ValueArray<EdgeRecord> Edges { get; init; }
+
+    public EdgeRecord? EdgeNamed(string name) =>
+        Edges.FirstOrDefault(edge => edge.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
     /// <returns>Empty if the host has no such attribute, or was downgraded and so cannot withdraw it.</returns>
     public string AttributeOf(NodeId host, string name) =>
         Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.PairKeys

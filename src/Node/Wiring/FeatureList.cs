@@ -5,6 +5,7 @@ using MeshNet.Features.Clients;
 using MeshNet.Features.Dns;
 using MeshNet.Features.Docker;
 using MeshNet.Features.Driver;
+using MeshNet.Features.Edges;
 using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
 using MeshNet.Features.GatewayBridge;
@@ -30,6 +31,7 @@ public static class FeatureList
         DockerFeature.Containers,
         DnsFeature.Names,
         HostSubnetsFeature.Routes,
+        EdgesFeature.Tunnels,
         EgressFeature.Lists,
         DockerFeature.Events,
         TransitFeature.Links,

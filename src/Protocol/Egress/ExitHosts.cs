@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Edges;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Protocol.Egress;
@@ -16,7 +17,8 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
 
     public TransitPlan? Transit { get; } = AnyIn(view) ? TransitPlan.Of(view, hasIngress: true) : null;
 
-    public static bool AnyIn(MeshView view) => view.Attributes.Keys.Any(host => view.AttributeOf(host, Offer) != "");
+    public static bool AnyIn(MeshView view) =>
+        !view.Edges.IsEmpty || view.Attributes.Keys.Any(host => view.AttributeOf(host, Offer) != "");
 
     /// <summary>A dead exit host comes last, but is still used: only its daemon may be down (I2).</summary>
     public IEnumerable<EgressRoute> RoutesOf(EgressRule rule)
@@ -60,11 +62,30 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
             known = view.Nodes.Where(host => IngressService.IsNamed(host.Value, name))
                 .OrderBy(host => (dead.Contains(host.Key), host.Value.Name.Length))
                 .Select(host => Describe(host.Key))
-                .FirstOrDefault(new Candidate([], Obstacle: "the mesh has no host of that name"));
+                .FirstOrDefault(DescribeEdge(name));
             _candidates[name] = known;
         }
 
         return known;
+    }
+
+    private Candidate DescribeEdge(string name)
+    {
+        if (view.EdgeNamed(name) is not { } edge)
+        {
+            return new([], Obstacle: "the mesh has no host of that name");
+        }
+
+        if (Transit?.Edges.FirstOrDefault(one => one.Address.Equals(edge.PeerAddress)) is not { } peer)
+        {
+            return new([], Obstacle: $"the edge's file lacks this host, so run 'meshnet edge renew {edge.Name}'");
+        }
+
+        ExitHost exit = new(edge.Name, peer, EdgeMembers.IsSilent(edge, view))
+        {
+            Unserved = AddressText.Address(edge.Address),
+        };
+        return new([s_ipv4 with { IsInternet = true }], exit, "an edge leads only to public IPv4 addresses");
     }
 
     private Candidate Describe(NodeId host)

@@ -60,7 +60,12 @@ internal sealed class Restrictions(MeshContext context, KeyMembers members, KeyH
             let client = context.Table.Endpoints(key.NetworkId).All.GetValueOrDefault(key.EndpointId)
             where client is { IsClient: true }
             select Raise(client.Name, $"the removal of client {client.Name}", [client.Owner]);
-        return lockouts.Concat(tokens).Concat(clients).OfType<Problem>().DistinctBy(problem => problem.Key);
+        IEnumerable<Problem?> edges =
+            from edge in context.Edges.Removed
+            let unaware = members.All.Where(member => context.Edges.IsUnaware(member, edge))
+            select Raise($"edge {edge.Name}", $"the removal of edge {edge.Name}", unaware);
+        return lockouts.Concat(tokens).Concat(clients).Concat(edges).OfType<Problem>()
+            .DistinctBy(problem => problem.Key);
     }
 
     /// <summary>The members that joined with a revoked token, unknown to the host that revoked it.</summary>

@@ -48,6 +48,9 @@ public static class Buckets
     /// <summary>The private key of the device that WireGuard clients connect to.</summary>
     public const string Clients = "clients";
 
+    /// <summary>This node's id → the private key of its tunnels to edges.</summary>
+    public const string Edges = "edges";
+
     /// <summary>A container's id → the labels that must apply before Docker answers after a boot.</summary>
     public const string BootLabels = "boot-labels";
 

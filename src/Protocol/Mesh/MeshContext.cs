@@ -14,7 +14,12 @@ public sealed class MeshContext
     /// <summary>Leaves room below the first stamp: each takeover of a name needs a smaller one (<see cref="EndpointNames"/>).</summary>
     private const ulong LamportMin = 10_000;
 
-    public MeshContext() => (Epochs, Admissions) = (new EpochHistory(this), new Admissions(this));
+    public MeshContext()
+    {
+        Epochs = new(this);
+        Admissions = new(this);
+        Edges = new(this);
+    }
 
     public required MeshSettings Settings { get; init; }
 
@@ -49,6 +54,8 @@ public sealed class MeshContext
     public EpochHistory Epochs { get; }
 
     internal Admissions Admissions { get; }
+
+    internal EdgeService Edges { get; }
 
     public NodeId Self => Journal.Log.Owner;
 

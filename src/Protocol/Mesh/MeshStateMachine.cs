@@ -364,6 +364,7 @@ public sealed class MeshStateMachine
         {
             _epochs.Apply(change);
             _keys.Apply(change);
+            _context.Edges.Apply(change);
             if (!_epochs.Hides(change))
             {
                 _context.Table.Apply(change);
@@ -440,6 +441,11 @@ public sealed class MeshStateMachine
             _networks.Advance(mayPublish: Quarantine is null && !_leaving.IsLeaving && !IsAwaitingEcho);
             _closing.Advance();
             _leaving.Advance();
+        }
+
+        if (MayAllocate && !IsAwaitingEcho && _context.Table.Nodes.ContainsKey(Self))
+        {
+            _context.Edges.Repeat();
         }
 
         _virtualIps.Advance(MayAllocate && !IsAwaitingEcho);

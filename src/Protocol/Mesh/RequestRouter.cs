@@ -119,6 +119,7 @@ internal sealed class RequestRouter(
             || (services.Bindings.OfPool(address.PoolId) is { } handle && services.Networks.Handles.IsPending(handle))
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
         RequestPool or CreateNetwork or AttachContainer or ExposeNetwork or AddClient when isAwaitingEcho() => true,
+        AddEdge or RenewEdge => isAwaitingEcho(),
         AttachContainer container => !services.Endpoints.Has(container.Endpoint) && DraftFor(container) is not null,
         _ => WaitsBriefly(asked),
     };
@@ -177,6 +178,7 @@ internal sealed class RequestRouter(
             case UnexposeNetwork network: services.Exposures.Unexpose(request, network); break;
             case AddClient client: services.Clients.Add(request, client); break;
             case RevokeClients clients: services.Clients.Revoke(request, clients); break;
+            case IEdgeRequest edge: context.Edges.Request(request, edge, views.Current); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;

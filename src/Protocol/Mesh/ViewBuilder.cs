@@ -37,7 +37,8 @@ internal sealed class ViewBuilder
             bool isSynced = _isSynced();
             bool hasLockout = !isSynced && _hasLockout();
             Inputs revision = new(
-                _context.Table.Revision, _networks.Revision, isSynced, hasLockout, _keys.Secret, _keys.TunnelSecrets);
+                _context.Table.Revision, _networks.Revision, isSynced, hasLockout, _keys.Secret, _keys.TunnelSecrets,
+                _context.Edges.Live);
             if (_view is null || _made != revision)
             {
                 _made = revision;
@@ -55,6 +56,7 @@ internal sealed class ViewBuilder
                     Ingress = _context.Table.Ingress,
                     Bridges = _context.Table.Bridges,
                     Attributes = _context.Table.Attributes,
+                    Edges = revision.Edges,
                     Tunnels = _context.Table.Tunnels,
                     Paths = _context.Table.Paths,
                     Encryption = _context.Table.Encryption,
@@ -72,6 +74,7 @@ internal sealed class ViewBuilder
     public bool OnlyAddsHosts => _published is not null && _published.IsSynced == _isSynced() && ReferenceEquals(_published.Networks, _context.Table.Snapshot())
         && ReferenceEquals(_published.Bindings, _networks.Bindings)
         && ReferenceEquals(_published.Withheld, _networks.Withheld)
+        && _published.Edges == _context.Edges.Live
         && !_context.Table.HasChangedPublishedHost;
 
     public void NotePublished()
@@ -98,5 +101,6 @@ internal sealed class ViewBuilder
         bool IsSynced,
         bool HasLockout,
         ClusterSecret Secret,
-        ImmutableSortedDictionary<NodeId, ClusterSecret> TunnelSecrets);
+        ImmutableSortedDictionary<NodeId, ClusterSecret> TunnelSecrets,
+        ValueArray<EdgeRecord> Edges);
 }

@@ -111,5 +111,13 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             RecordKind.Attributes,
             AttributesRecord.None.With("name", "value").Encode(),
             bytes => AttributesRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Edge,
+            new EdgeRecord("cloud", "edge.example.com", 7951, new(new byte[WireGuardKey.Length]))
+            {
+                Generation = 2,
+                Hosts = [new(new(7), new(new byte[WireGuardKey.Length]), 3)],
+            }.Encode(),
+            bytes => EdgeRecord.Decode(bytes).Encode()),
     ];
 }

@@ -6,6 +6,7 @@ using MeshNet.Daemon.Journal;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
+using MeshNet.Features.Edges;
 using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
 using MeshNet.Features.Ingress;
@@ -19,6 +20,7 @@ namespace MeshNet.Node.Tests.Api;
 /// <summary>A daemon whose members are the test's.</summary>
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
+        IMeshEdges,
         IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
@@ -118,6 +120,18 @@ internal sealed class FakeControl
         Task.FromResult(new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false));
 
     public T Service<T>() => (T)(object)this;
+
+    Task<EdgeFile> IMeshEdges.AddAsync(EdgeRequest request, CancellationToken cancellation) =>
+        Task.FromResult(new EdgeFile(request.Name, request.Address, 7951, "[Interface]", []));
+
+    Task<EdgeFile> IMeshEdges.RenewAsync(EdgeRenewal request, CancellationToken cancellation) =>
+        Task.FromResult(new EdgeFile(request.Name, "203.0.113.7", 7951, "[Interface]", []));
+
+    Task<EdgeRow[]> IMeshEdges.ListAsync(ushort? port, CancellationToken cancellation) =>
+        Task.FromResult<EdgeRow[]>([new("cloud", "203.0.113.7:7951", ["443/tcp"], ["docker-node1"], "connected")]);
+
+    Task<string> IMeshEdges.RemoveAsync(string name, CancellationToken cancellation) =>
+        Task.FromResult($"removed edge {name}");
 
     Task<ClientConfiguration> IMeshClients.AddAsync(ClientRequest request, CancellationToken cancellation) =>
         Task.FromResult(new ClientConfiguration(request.Name, ["10.0.0.9/24"], ["10.0.0.1"], 1280, request.PublicKey, "192.0.2.10:7950", ["10.0.0.0/24"]));

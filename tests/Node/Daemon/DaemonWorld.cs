@@ -6,6 +6,7 @@ using MeshNet.Actors.Clients;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
+using MeshNet.Actors.Edges;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
@@ -309,6 +310,7 @@ internal sealed class NodeScript
         GetEgressStatus => new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false),
         GetConnectionHistory => new RecordedConnections([], DateTimeOffset.UnixEpoch),
         GetClientsStatus => new ClientsStatus(null, ImmutableSortedDictionary<string, ClientTraffic>.Empty, []),
+        GetEdgesStatus => new EdgesStatus([], []),
         GetIngressStatus => new IngressStatus([]),
         GetDockerStatus => new DockerStatus(true, "", "29.1", [], []),
         _ => null,

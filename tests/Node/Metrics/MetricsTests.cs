@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using MeshNet.Actors.Clients;
+using MeshNet.Actors.Edges;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Policy;
 using MeshNet.Actors.Transport;
@@ -11,6 +12,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Node.Tests.Daemon;
 using MeshNet.Node.Tests.Reference;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Protocol.Edges;
 using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
@@ -155,6 +157,9 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         _world.Node.Answers[typeof(GetConnectionHistory)] = () => new RecordedConnections(
             [new(web, ConnectionDirection.Outbound, ConnectionOutcome.Refused, "192.168.1.1", "tcp/80", 3, default)],
             Now: default);
+        EdgeRecord edge = new("cloud", "203.0.113.7", 7951, new(new byte[WireGuardKey.Length]));
+        _world.Node.Answers[typeof(GetEdgesStatus)] = () =>
+            new EdgesStatus([new(edge, EdgeState.Connected, []) { Peer = new(edge.Key) }], []);
         _world.Node.Answers[typeof(GetClientsStatus)] = () => new ClientsStatus(
             null,
             ImmutableSortedDictionary<string, ClientTraffic>.Empty.Add("laptop", new(new([.. new byte[WireGuardKey.Length]]), DateTimeOffset.UnixEpoch.AddDays(1), 1, 2)),

@@ -58,6 +58,8 @@ public sealed class KernelObjectsTests
         KernelPlace.Host => "On the host",
         KernelPlace.Network => "In each network's namespace",
         KernelPlace.Tunnel => "In the tunnel's namespace",
+        KernelPlace.Edge => "In the namespace of each edge",
+        KernelPlace.EdgeServer => "On an edge's server",
         KernelPlace.Clients => "In the namespace of WireGuard clients",
         _ => "In containers",
     };

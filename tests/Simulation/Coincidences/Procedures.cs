@@ -16,12 +16,12 @@ internal static class Procedures
         new("leave", Leave) { EndsTarget = true },
         new("join", JoinCommands.Invite, Join),
         new("key-rotate", Rotate, JoinCommands.AfterRotation),
-        new("open", PrintToken, NetworkCreate, ClientAdd, Expose, BridgeExport, IngressRun),
+        new("open", PrintToken, NetworkCreate, ClientAdd, Expose, BridgeExport, IngressRun, EdgeCommands.Add),
         new(
             "close",
             [
                 TokenRevoke, ReplaceSecret, NetworkRemove, ClientRemove, Unexpose, BridgeWithdraw, IngressStop,
-                JoinCommands.AfterRevocation,
+                EdgeCommands.Renew, EdgeCommands.Remove, JoinCommands.AfterRevocation,
             ]),
         new("egress", EgressCommands.ExitOn, EgressCommands.EgressNetwork, EgressCommands.EgressRun),
         new("egress-off", EgressCommands.ExitOff),

@@ -1,0 +1,128 @@
+using MeshNet.Contracts;
+using MeshNet.Diagnostics.Trace;
+using MeshNet.Features.Ingress;
+using MeshNet.Protocol.Edges;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Features.Edges;
+
+/// <summary>Traces a connection to a port of an edge: over the internet, and back through a tunnel.</summary>
+internal sealed class EdgeTrace : IFeatureTrace
+{
+    public string Name => "edge";
+
+    public string Usage => "EDGE:PORT";
+
+    /// <summary>The connection goes to a plain outside address, which the egress feature recognises.</summary>
+    public bool TryFindAddress(MeshView view, string destination, PortRange port, out IPAddress? address)
+    {
+        address = null;
+        return false;
+    }
+
+    /// <summary>The hosts with a tunnel are the trace's replicas, since any of them may get the connection.</summary>
+    public TraceEnds? FindEnds(MeshView view, string from, TraceTarget target)
+    {
+        if (target.Port is not { } port || view.EdgeNamed(target.Name) is not { } edge)
+        {
+            return null;
+        }
+
+        IngressServices services = new();
+        services.Follow(view);
+        IngressService service = services.All
+            .FirstOrDefault(one => EdgePlan.PortsOf(edge, [one]).Any(ports => ports.Contains(port)))
+            ?? throw ControlException.NotFound($"no label opens {port} on edge {edge.Name}: see 'meshnet edge ls'");
+        TraceEnd own = IngressTrace.EndAt(view, view.Self);
+        TraceEnd start = from == TraceTarget.ThisHost ? own : TracePair.Show(view, TraceSearch.FindOne(view, from));
+        IEnumerable<NodeId> hosts = edge.Hosts.Select(host => host.Id).Where(view.Nodes.ContainsKey);
+        return new(view.Networks[service.Members[0].Network].Record.Name, start, own with { Name = edge.Name })
+        {
+            Port = $"{port}",
+            Feature = Name,
+            Replicas = [.. hosts.Select(host => IngressTrace.EndAt(view, host))],
+        };
+    }
+
+    public async Task<TraceReport> FollowAsync(TraceEnds ends, ITraceHosts hosts)
+    {
+        TraceEnd edge = ends.To;
+        PortRange port = TraceTarget.ParsePort(ends.Port!);
+        (EdgeRow? tunnel, string error) = await AskAsync(hosts, edge, "edges", edge.Name).ConfigureAwait(false);
+        List<TraceStep> steps =
+            [TraceStep.Of(edge.Node, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", FaultOf(edge, tunnel, error))];
+        if (steps[^1].Fault is null)
+        {
+            steps.Add(await CheckPortAsync(hosts, edge, port).ConfigureAwait(false));
+        }
+
+        if (steps[^1].Fault is not null)
+        {
+            return TraceRun.Report(ends, steps, [], null);
+        }
+
+        TraceEnd server = edge with { Endpoint = tunnel!.ResolvedAddress! };
+        (TraceConnection? attempt, string silence) =
+            await ConnectionCheck.AskAsync(hosts, ends.From, ends.From, server, ends.Port).ConfigureAwait(false);
+        ConnectionCheck check = ConnectionCheck.Of(ends.From, server, ends.Port!, attempt, silence);
+        steps.Add(check.Step);
+        if (!check.HasConnected)
+        {
+            return TraceRun.Report(ends, steps, [], check.Unverified);
+        }
+
+        TraceStep? arrival = await CheckArrivalAsync(hosts, ends, port).ConfigureAwait(false);
+        return arrival is null
+            ? TraceRun.Report(ends, steps, [], "a host does not respond, so the server itself may have answered")
+            : TraceRun.Report(ends, [.. steps, arrival], [], null);
+    }
+
+    private static Problem? FaultOf(TraceEnd edge, EdgeRow? tunnel, string error) => tunnel switch
+    {
+        null => TraceProblems.HostSilent.Raise(edge.Node, ("", edge.Node, error)),
+        { State: EdgeRow.Connected, ResolvedAddress: not null } => null,
+        { State: "outdated" } => EdgeProblems.RulesMissing.Raise(edge.Name, edge.Name),
+        { State: "unlisted" } => EdgeProblems.FileOutdated.Raise(edge.Name, (edge.Name, $"lacks {edge.Node}")),
+        _ => EdgeProblems.Unreachable.Raise(edge.Name, (edge.Name, $"nothing comes from {tunnel.Address}")),
+    };
+
+    private static async Task<TraceStep> CheckPortAsync(ITraceHosts hosts, TraceEnd edge, PortRange port)
+    {
+        (IngressRow[]? rows, _) =
+            await hosts.AskAsync(edge, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
+        IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
+        string state = row?.Error ?? "is not known";
+        return TraceStep.Of(
+            edge.Node,
+            $"ingress port {port}",
+            row is null ? "" : $"service {row.Service}: {Printable.List(row.Containers)}",
+            state.Length == 0 ? null : IngressTrace.PortFails.Raise(edge.Name, ($"{port}", edge.Name, state)));
+    }
+
+    /// <returns>Null if a host that may have got the connection cannot be asked.</returns>
+    private static async Task<TraceStep?> CheckArrivalAsync(ITraceHosts hosts, TraceEnds ends, PortRange port)
+    {
+        string edge = ends.To.Name;
+        string matter = $"{edge} forwards {port}";
+        (EdgeRow? Row, string)[] answers = await Task.WhenAll(
+            ends.Replicas!.Select(host => AskAsync(hosts, host, $"edge-visitors/{port.First}", edge)))
+            .ConfigureAwait(false);
+        int entry = Array.FindIndex(answers, answer => answer.Row?.HasVisitor == true);
+        if (entry >= 0)
+        {
+            return TraceStep.Of(ends.Replicas![entry].Node, matter, "connections arrive through the tunnel", null);
+        }
+
+        return answers.All(answer => answer.Row?.HasVisitor == false)
+            ? TraceStep.Of(edge, matter, "", EdgeProblems.PortShadowed.Raise(edge, ($"{port}", edge)))
+            : null;
+    }
+
+    private static async Task<(EdgeRow? Row, string Error)> AskAsync(
+        ITraceHosts hosts, TraceEnd at, string route, string edge)
+    {
+        (EdgeRow[]? rows, string error) =
+            await hosts.AskAsync(at, route, ModelJson.Default.EdgeRowArray).ConfigureAwait(false);
+        return (rows?.FirstOrDefault(row => row.Name == edge), error);
+    }
+}
