@@ -13,6 +13,12 @@ internal sealed class BlockRunner(DockerLab lab)
         cd /root
         sudo() { "$@"; }
         systemctl() {
+          case $* in *wg-quick@*)
+            unit=$*
+            case $1 in restart | disable) wg-quick down "${unit#*@}" ;; esac
+            case $1 in restart | enable) wg-quick up "${unit#*@}" >/run/lab/wg-quick.log 2>&1 </dev/null ;; esac
+            return ;;
+          esac
           case $1 in stop | restart | disable)
             kill "$(cat /run/lab/meshnet.pid)"
             while kill -0 "$(cat /run/lab/meshnet.pid)" 2>/dev/null; do sleep 0.05; done ;;

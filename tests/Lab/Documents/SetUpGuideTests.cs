@@ -10,7 +10,7 @@ public sealed class SetUpGuideTests
 
     public static IEnumerable<string> Guides => [Home, Compose, Vpns];
 
-    /// <summary>The third host stays outside the mesh. It is the visitor and the certificate authority.</summary>
+    /// <summary>Only the second host is in the mesh. The third is the visitor and the certificate authority.</summary>
     [TraefikFact(isLong: true)]
     public Task A_container_at_home_is_published_with_https_until_the_server_is_locked_out() =>
         On(DockerLab.Another(hosts: 3, "--public", "--site", "home=2"), async docs =>
@@ -20,6 +20,7 @@ public sealed class SetUpGuideTests
             await Shell(visitor, $"echo {docs.Lab.Hosts[0].Address} shop.example.com >>/etc/hosts");
             await StartPebble(visitor);
             await MakeTraefikImage(home, authority: visitor);
+            await FakeScp(home, server: docs.Lab.Hosts[0], "cloud.conf");
 
             await docs.Follow(Home);
 
@@ -73,6 +74,21 @@ public sealed class SetUpGuideTests
         {
             await docs.DisposeAsync();
         }
+    }
+
+    /// <summary>The lab has no sshd, so the server takes that one file by HTTP.</summary>
+    private static async Task FakeScp(LabHost client, LabHost server, string file)
+    {
+        await Shell(server, $"""
+            mkdir -p /etc/wireguard /tmp/upload/cgi-bin
+            printf '#!/bin/sh\nhead -c $CONTENT_LENGTH >/root/{file}; echo\n' |
+              install /dev/stdin /tmp/upload/cgi-bin/put
+            busybox httpd -p 22 -h /tmp/upload
+            """);
+        await Shell(client, $"""
+            printf '#!/bin/sh\ncurl -fsS --data-binary @$1 {server.Address}:22/cgi-bin/put\n' |
+              install /dev/stdin /run/lab/bin/scp
+            """);
     }
 
     private static async Task AddTailnetPeer(LabHost host, LabHost peer)
