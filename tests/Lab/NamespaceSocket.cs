@@ -22,6 +22,10 @@ internal static class NamespaceSocket
     public static Task<Socket> OpenTcp(string networkNamespace, AddressFamily family = AddressFamily.InterNetwork) =>
         Open(networkNamespace, family, SocketType.Stream, ProtocolType.Tcp);
 
+    /// <param name="networkNamespace">The file of the namespace.</param>
+    public static Task<Socket> OpenRawUdp(string networkNamespace) =>
+        Open(networkNamespace, AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Udp);
+
     /// <summary>The packets that found its receive buffer full. The kernel's trace of drops does not have those of a raw socket.</summary>
     public static uint Dropped(Socket socket)
     {

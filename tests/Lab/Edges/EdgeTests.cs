@@ -1,0 +1,207 @@
+using System.Net.Sockets;
+using MeshNet.Lab.Tests.Compatibility;
+using MeshNet.Lab.Tests.Nat;
+
+namespace MeshNet.Lab.Tests.Edges;
+
+public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
+{
+    private const string Outside = "203.0.113.10";
+
+    [LongFact]
+    public async Task Ports_and_outbound_connections_pass_the_edge_while_daemons_restart()
+    {
+        await AddEdge();
+        int active = await ActiveHost();
+        foreach (int host in new[] { active, Home.Last(other => other != active) })
+        {
+            int port = 8000 + (100 * host);
+            string name = $"mail{host}";
+            await Serve(
+                host,
+                name,
+                $"ingress={port}:80@cloud,{port + 1}@cloud,{port}-{port + 99}/udp@cloud",
+                $"egress=internet@cloud tcp/80,internet@cloud tcp/{port},internet@cloud udp/{port}");
+            await Serves(port, name);
+            string seen = (await Nat[host].In(name, "curl", "-sS", "-m", "9", $"{Outside}/cgi-bin/address")).Output;
+            Assert.Equal(Server.Address, seen);
+            using IngressFlows inbound = await IngressFlows.Open(Nat.Lab, Server, Nat[host], name, port + 1);
+            using IngressFlows outbound = await IngressFlows.Open(
+                await Nat[host].NetworkNamespaceOf(name),
+                Nat.Lab.OutsideNamespace,
+                new(IPAddress.Parse(Outside), port));
+            if (host != active)
+            {
+                await Nat.Run("stop", host, LabHost.MeshNetDaemon, "KILL");
+                await Task.WhenAll(inbound.Carry(), outbound.Carry());
+                await Nat.Run("start", host, LabHost.MeshNetDaemon);
+                await Connects(host);
+                await CarryDuring(Restart(active), inbound, outbound);
+            }
+        }
+    }
+
+    [LongFact]
+    public async Task The_server_keeps_its_own_ports_and_trace_says_so()
+    {
+        await AddEdge();
+        await Serve(3, "site", "ingress=2222:80@cloud,8080:80@cloud");
+        await Serves(2222, "site");
+        await Says(2, "trace cloud:2222", "connections arrive through the tunnel");
+        await Says(2, "ingress ls", "is open for cloud");
+        await Eventually.Prints(
+            "the doctor finds nothing wrong",
+            () => Nat[2].MeshNet("doctor"),
+            report => report.Contains("cloud is connected", StringComparison.Ordinal),
+            NatLab.Timeout);
+
+        Afterwards(() => Server.Docker("rm", "-f", "published", "local"));
+        await Nat.Serve(1, "published", "-p", "8080:80");
+        await Shell(Server, "docker run -d --name local --net host lab sh -c 'echo own >index.html; httpd -f -p 2222'");
+        await Task.WhenAll(Serves(8080, "published"), Serves(2222, "own"));
+        await Says(2, "trace cloud:8080", "a program on the server has the port");
+        Assert.Equal(Outside, (await Server.In("published", "dig", "+short", "outside.example")).Output);
+
+        await Shell(Server, "nft delete table ip meshnet_edge");
+        await Says(2, "status", "lacks the rules");
+        string left = await Shell(Server, "wg-quick down cloud; nft list tables; iptables-save; ip link");
+        Assert.DoesNotMatch("meshnet|cloud|dport 7951", left);
+        await Says(2, "ingress ls", "fails: edge cloud does not answer");
+    }
+
+    [LongFact]
+    public async Task Visitors_return_after_each_failure()
+    {
+        await AddEdge();
+        int active = await ActiveHost();
+        int other = Home.First(host => host != active);
+        await Serve(other, "site", "ingress=443:80@cloud,9000/udp@cloud");
+        await Serves(443, "site");
+        using Socket server = await NamespaceSocket.OpenUdp(await Nat[other].NetworkNamespaceOf("site"));
+        server.Bind(new IPEndPoint(IPAddress.Any, 9000));
+        using Socket client = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace);
+        await Heals("its set-up", Task.CompletedTask);
+
+        await Heals("a power cut", Nat.Run("crash", active));
+        await Nat.Run("boot", active);
+        await Shell(Nat[active], $"docker start c{active}");
+        await Connects(active);
+        await Heals("a new home address", Nat.Run("site", "home", "readdress"));
+        await Heals("a restart of the server's tunnel", Shell(Server, $"wg-quick down cloud; {Up}"));
+        await Nat.Run("crash", 1);
+        await Nat.Run("boot", 1);
+        await Heals("the server's boot", Shell(Server, Up));
+
+        async Task Heals(string failure, Task cause)
+        {
+            await cause;
+            Figures.Print($"an edge serves after {failure} in {Figures.Milliseconds(await Serves(443, "site"))}");
+            while (server.Available > 0)
+            {
+                await server.ReceiveAsync(new byte[8]);
+            }
+
+            await Eventually.Becomes(
+                $"a UDP client with a fixed port is served after {failure}",
+                () => client.SendToAsync(new byte[8], new IPEndPoint(IPAddress.Parse(Server.Address), 9000)),
+                _ => server.Available > 0);
+        }
+    }
+
+    [LongFact]
+    public async Task Two_edges_serve_one_port_and_replace_each_other_as_exits()
+    {
+        string spare = Nat.Lab.SwitchAddress(201);
+        await AddEdge();
+        Afterwards(() => Nat[3].MeshNet("edge", "rm", "spare"));
+        await StartDevice("spare", await Nat[3].MeshNet("edge", "add", "spare", $"{spare}:51820"));
+        await Serve(3, "site", "ingress=443:80@cloud+spare,444:80@cloud", "egress=internet@cloud+spare");
+
+        await Task.WhenAll(Serves(443, "site"), Serves(443, "site", spare), Serves(444, "site"));
+        Assert.False((await Visit(444, spare)).Ok);
+        await Eventually.Prints("the first edge is the exit", AskAddress, seen => seen == Server.Address);
+        await Shell(Server, "wg-quick down cloud");
+        await Eventually.Prints("the second edge is the exit", AskAddress, seen => seen == spare, NatLab.Timeout);
+        await Shell(Nat[3], "meshnet edge rm cloud; meshnet edge rm spare");
+        Assert.False((await AskAddress()).Ok);
+
+        Task<CommandResult> AskAddress() => Nat[3].In("site", "curl", "-sS", "-m", "2", $"{Outside}/cgi-bin/address");
+    }
+
+    [LongFact]
+    public async Task A_phone_reaches_its_host_through_an_edge_with_a_dns_name()
+    {
+        await Task.WhenAll(Nat.Lab.Hosts.Select(host => Shell(host, $"echo {Server.Address} e.example >>/etc/hosts")));
+        await AddEdge("e.example");
+        LabHost standby = Nat[await ActiveHost() == 2 ? 3 : 2];
+        Afterwards(() => standby.MeshNet("client", "rm", "phone"));
+        CommandResult added = await standby.MeshNet("client", "add", "phone", "--network=wide", "--endpoint=cloud");
+
+        // A device on the first host's macvlan reaches that host only by way of the router.
+        await StartDevice("phone", added);
+        string router = Nat.Lab.SwitchAddress(1);
+        await Shell(Server, $"ip -n phone route add {Server.Address} via {router}");
+        await Shell(Server, $"ip route replace {Nat.Lab.SwitchAddress(201)} via {router}");
+
+        await Eventually.Prints(
+            "the phone downloads from home",
+            () => Nat.Lab.Script("device", ["1", "phone", "run", "sh", "-c", "curl -sS -m 9 c4.wide/big | wc -c"]),
+            bytes => bytes == $"{NatLab.BigFileBytes}",
+            NatLab.Timeout);
+    }
+
+    [LongFact]
+    public async Task A_host_of_the_last_release_serves_through_the_others_until_a_renewal_adds_it()
+    {
+        await Release.Last.Install(Nat.Lab);
+        Afterwards(() => StartAs(isRelease: false));
+        await StartAs(isRelease: true);
+        await Says(2, "node ls --json", $"\"{Release.Last.Version}");
+        await AddEdge(hosts: [2, 3]);
+        await Serve(4, "site", "ingress=443:80@cloud");
+        await Serves(443, "site");
+
+        await StartAs(isRelease: false);
+        await Says(3, "status", "the file of edge cloud lacks docker-node4");
+        CommandResult renewed = await Nat[3].MeshNet("edge", "renew", "cloud");
+        Assert.DoesNotContain("PrivateKey", renewed.Output, StringComparison.Ordinal);
+        await Says(3, "status", "lacks the rules of its newest file");
+        await Serves(443, "site");
+        await Install(renewed);
+
+        await Task.WhenAll(Home.Select(Connects));
+        await Serves(443, "site");
+
+        async Task StartAs(bool isRelease)
+        {
+            await Nat.Run("stop", 4, LabHost.MeshNetDaemon);
+            await Release.Start(Nat.Lab, Nat[4], isRelease);
+        }
+    }
+
+    private static async Task CarryDuring(Task work, params IngressFlows[] flows)
+    {
+        await Eventually.Becomes("the restart ends", Carry, hasEnded => hasEnded, 2 * NatLab.Timeout);
+        await work;
+
+        async Task<bool> Carry()
+        {
+            bool hasEnded = work.IsCompleted;
+            await Task.WhenAll(flows.Select(flow => flow.Carry()));
+            return hasEnded;
+        }
+    }
+
+    private async Task Restart(int host)
+    {
+        await Nat.Run("stop", host, LabHost.MeshNetDaemon, "KILL");
+        await Nat.Run("start", host, LabHost.MeshNetDaemon);
+        await Connects(host);
+    }
+
+    private async Task StartDevice(string name, CommandResult printed)
+    {
+        Afterwards(() => Nat.Run("device", 1, name, "down"));
+        _ = (await Nat.Lab.Script("device", ["1", name, "up", "/dev/stdin"], input: printed.Output)).Output;
+    }
+}
