@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using System.Text;
 using MeshNet.Actors.Edges;
 using MeshNet.Actors.Gossip;
