@@ -78,7 +78,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>As with <c>admin.enabled = off</c>.</summary>
     public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
-    public void AddEdge(EdgeRow edge) => _control.Status = _control.Status! with { Edges = [edge] };
+    public void AddEdge(Contracts.EdgeRow edge) => _control.Status = _control.Status! with { Edges = [edge] };
 
     public void AddClient()
     {
