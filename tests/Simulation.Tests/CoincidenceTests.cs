@@ -25,6 +25,7 @@ public sealed class CoincidenceTests
     [InlineData("2 flat: leave, host0 Restarts.", "keys stay in the store's files")]
     [InlineData("5 flat: host1 IsCutOff, key-rotate, host2 IsReplaced.", "a removal undoes an operator's rotation")]
     [InlineData("5 nat: host1 IsCutOff, key-rotate, host2 IsReplaced.", "a key made behind NAT reaches no host")]
+    [InlineData("2 nat: replace-server, host1 LosesPower, host1 IsRemoved.", "no remedy works without voters")]
     public void A_coincidence_does_not_show_the_fault_that_it_guards_against(string name, string fault)
     {
         string? violation = Enumeration.FindViolation(Coincidence.All.First(one => one.ToString() == name));

@@ -276,6 +276,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             return $"{names} cannot be removed: this host does not know the mesh's voters yet; try again when 'meshnet status' shows other hosts";
         }
 
+        if (wanted.AssertOff && !context.Epochs.Current.Voters.Except(wanted.Targets.Select(one => one.Node)).Any())
+        {
+            return $"{names} cannot be removed, because no voter would remain: bring one back, or run "
+                + "'meshnet reset --force' on the remaining hosts and create the mesh again";
+        }
+
         NodeId[] lockedOut = [.. UndecidedLockouts()];
         bool assertsAll = wanted.AssertOff && !lockedOut.Except(wanted.Targets.Select(target => target.Node)).Any();
         if (!assertsAll && EpochProblems.Deadlock(context.Epochs.Current.Voters, lockedOut) is { } deadlock)

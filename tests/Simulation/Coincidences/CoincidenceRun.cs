@@ -121,9 +121,11 @@ internal sealed class CoincidenceRun(Coincidence coincidence, Action<string>? tr
 
         Array.ForEach(Commands, command => command.Finish?.Invoke(_mesh));
         trace?.Invoke("step: an operator follows the remedies");
-        Stage.FollowRemedies(_mesh.Server);
-        Await(() => FindUnsettled() ?? FindLoss());
-        KernelChecks.Check(_mesh, rebooted: []);
+        if (Stage.FollowRemedies(_mesh.Server))
+        {
+            Await(() => FindUnsettled() ?? FindLoss());
+            KernelChecks.Check(_mesh, rebooted: []);
+        }
     }
 
     private void Await(Func<string?> missing)

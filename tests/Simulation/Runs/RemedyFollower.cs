@@ -17,6 +17,9 @@ internal sealed class RemedyFollower(World world, Workload workload)
     /// <summary>The member through which hosts join again; null if such machines are taken away instead.</summary>
     public Host? Contact { get; init; }
 
+    /// <summary>A host has advised a new mesh, and every voter really is gone for good.</summary>
+    public bool IsMeshLost { get; private set; }
+
     /// <returns>One of the messages that were read; null if no host has any.</returns>
     public string? Follow()
     {
@@ -64,6 +67,12 @@ internal sealed class RemedyFollower(World world, Workload workload)
 
     private void Follow(Host host, string message)
     {
+        if (message.Contains("no voter would remain", StringComparison.Ordinal))
+        {
+            IsMeshLost = Stage.Ask<EpochReport>(host, GetEpoch.Instance).Voters.All(id => MachineOf($"{id}") is null);
+            return;
+        }
+
         string command = Regex.Match(message, "'meshnet ((reset|leave|join'|key rotate|node rm |token accept)[^']*)")
             .Groups[1].Value;
         switch (command.Split(' ', '\''))

@@ -37,7 +37,7 @@ internal static class HalfLockedOut
             Stage.Require(!isReady, "I10", $"{host.Name} is locked out, and says that it is ready");
         }
 
-        stage.FollowRemedies(author);
+        Stage.Require(stage.FollowRemedies(author), "R19", "no voter is left");
         stage.ComeToRest(60);
     }
 }

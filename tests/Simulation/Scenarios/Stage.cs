@@ -109,10 +109,14 @@ internal sealed class Stage
     }
 
     /// <summary>An operator does what status and errors say, and all machines must end up as healthy voters.</summary>
-    public void FollowRemedies(Host contact)
+    /// <returns>False if the remedy is to create the mesh again.</returns>
+    public bool FollowRemedies(Host contact)
     {
         RemedyFollower follower = new(World, Workload) { Contact = contact };
-        Until(TimeSpan.FromMinutes(3), () => follower.Follow() ?? FindStranger() ?? FindWrongVoters(), 2000);
+        Until(TimeSpan.FromMinutes(3), () => follower.IsMeshLost ? null : FindProblem(), 2000);
+        return !follower.IsMeshLost;
+
+        string? FindProblem() => follower.Follow() ?? FindStranger() ?? FindWrongVoters();
 
         string? FindWrongVoters() =>
             Ask<EpochReport>(contact, GetEpoch.Instance).Voters.SetEquals(World.Members.Select(host => host.Id))
