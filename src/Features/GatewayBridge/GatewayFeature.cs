@@ -46,7 +46,9 @@ public static class GatewayFeature
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []
         from port in lease.Ports
-        let name = answers.View?.Networks.Values.Select(network => network.Endpoints.GetValueOrDefault(lease.Users.FirstOrDefault())?.Name).FirstOrDefault(name => name?.Length > 0)
+        let name = answers.View?.Networks.Values
+            .Select(network => network.Endpoints.GetValueOrDefault(lease.Users.Items.FirstOrDefault())?.Name)
+            .FirstOrDefault(name => name?.Length > 0)
         orderby port.HostPort
         select new PublishedRow(
             name ?? EndpointRecord.ShortId(lease.ContainerId), port.ContainerPort, port.Protocol, $"{new IPEndPoint(port.HostAddress ?? IPAddress.Any, port.HostPort)}");
