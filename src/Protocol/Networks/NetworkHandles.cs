@@ -150,10 +150,20 @@ public sealed class NetworkHandles(
             Move(binding, definition, present.Id, present.Record);
             if (former is { Closing: false })
             {
-                ClosingService.TryClose(context, former);
+                CloseLoser(former.Id, present.Creator);
             }
         }
     }
+
+    /// <summary>A host that heard of the end before the winner would remove its mirror under a running 'up'.</summary>
+    private void CloseLoser(NetworkId loser, NodeId winnersHost) =>
+        context.Acknowledgements.Await(winnersHost, context.Replicas.Watermark(winnersHost), context.Now, () =>
+        {
+            if (context.Table.Network(loser) is { Closing: false } network)
+            {
+                ClosingService.TryClose(context, network);
+            }
+        });
 
     private bool IsFree(NetworkBinding binding, NetworkView? network) =>
         (binding.Draft is not null || network is { Closing: true } or { NameLoses: true })
