@@ -71,7 +71,10 @@ public static class IngressProblems
     };
 
     public static readonly ProblemType<(string port, string service, string host)> UnknownHost = new(
-        "ingress-host-unknown", Severity.Warning, "port {port} of the service {service} is for {host}, but the mesh has no such host", Remedy.Inspect("meshnet node ls"))
+        "ingress-host-unknown",
+        Severity.Warning,
+        "port {port} of the service {service} is for {host}, but the mesh has no such host or edge",
+        Remedy.Inspect("meshnet node ls"))
     {
         Help = "Correct the name after the `@` in the label `meshnet.ingress`, let that host join, or give a host that name with the setting `host-name`.",
     };

@@ -29,8 +29,8 @@ public static class TraceSearch
 
         return isFromHost
             ? throw ControlException.BadRequest(
-                $"'{target.Name}' is not an ingress port, such as 8000 or HOST:8000. To trace a container, name its "
-                + "client first: meshnet trace web db:5432")
+                $"'{target.Name}' is no host or edge, and no ingress port such as 8000 or HOST:8000. "
+                + "To trace a container, name its client first: meshnet trace web db:5432")
             : FindContainers(view, from, target.Name) with { Port = target.Port?.ToString() };
     }
 

@@ -32,13 +32,15 @@ public static class EdgesFeature
         return FeatureActor.Of("edges", (_, parts) => new EdgesActor(kernel, parts.Mesh, clientPort));
     }
 
-    /// <summary>The daemon's problems, which the doctor prints too, have the remedies.</summary>
-    private static Diagnosis? Examine(ImmutableArray<EdgeRow> edges) => edges.IsEmpty
-        ? null
-        : new("edges", string.Join("; ", edges.Select(edge => $"{edge.Name} is {edge.Summary()}")), [])
-        {
-            IsIncomplete = edges.Any(edge => edge.State != EdgeRow.Connected),
-        };
+    /// <summary>The daemon's problems, which the doctor prints too, name the other edges and the remedies.</summary>
+    private static Diagnosis? Examine(ImmutableArray<EdgeRow> edges)
+    {
+        string[] connected =
+            [.. edges.Where(edge => edge.State == EdgeRow.Connected).Select(one => $"{one.Name} is {one.Summary()}")];
+        return connected.Length == 0
+            ? null
+            : new("edges", string.Join("; ", connected), []) { IsIncomplete = connected.Length < edges.Length };
+    }
 
     private static void Observe(FigureReader read)
     {

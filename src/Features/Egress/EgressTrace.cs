@@ -63,7 +63,7 @@ internal sealed class EgressTrace : IFeatureTrace
         Problem? fault = answer switch
         {
             null when error.Contains(EgressApi.Unresolved, StringComparison.Ordinal) =>
-                throw ControlException.NotFound(error),
+                throw new CliException(error),
             null => TraceProblems.HostSilent.Raise(from.Node, ("", from.Node, error)),
             { Bypass: { } bypass } => EgressProblems.NotEnforced.Raise(from.Name, (from.Name, bypass)),
             { Allowed: true } or { DryRun: true } => null,

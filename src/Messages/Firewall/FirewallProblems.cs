@@ -75,8 +75,9 @@ public static class FirewallProblems
     public static readonly ProblemType<(string ports, string command)> IngressUncovered = new(
         "ingress-bypasses-firewall",
         Severity.Warning,
-        "rules in DOCKER-USER close published ports by the containers' addresses, but do not cover ingress: {ports}",
-        Remedy.Fix("{command}") with { Advice = "The command closes all of these ports too, until the next boot" })
+        "rules in DOCKER-USER close published ports by the containers' addresses, but do not cover ingress: {ports}. "
+            + "The fix closes all of these, until the next boot",
+        Remedy.Fix("{command}"))
     {
         Delay = RepairTime,
         Help = "ufw-docker writes such rules. In that chain, ingress connections go to 240.0.0.0/4. "

@@ -47,7 +47,7 @@ public static class EgressProblems
         "exit host {host} is unreachable, and containers of this host have no other",
         Remedy.Inspect("meshnet node ls"))
     {
-        Help = "Their packets still go there, and pass if only its daemon is down.",
+        Help = "Their packets still go there, and pass if only its daemon is down. For an edge, see `meshnet edge ls`.",
     };
 
     public static readonly ProblemType<string> ExitReplaced = new(

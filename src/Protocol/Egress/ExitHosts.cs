@@ -73,7 +73,7 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
     {
         if (view.EdgeNamed(name) is not { } edge)
         {
-            return new([], Obstacle: "the mesh has no host of that name");
+            return new([], Obstacle: "the mesh has no host or edge of that name");
         }
 
         if (Transit?.Edges.FirstOrDefault(one => one.Address.Equals(edge.PeerAddress)) is not { } peer)

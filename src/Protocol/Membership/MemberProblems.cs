@@ -13,7 +13,8 @@ public static class MemberProblems
     public static readonly ProblemType<(string hosts, string open)> NoOpenHost = new(
         "no-open-host",
         Severity.Critical,
-        "this host reaches no open host, so it cannot gossip with {hosts}, which may well be running: bring back {open}, or allow UDP to its gossip port",
+        "this host reaches no open host, so it cannot gossip with {hosts}, which may be off or at another site: "
+            + "start them, bring back {open}, or allow UDP to its gossip port",
         Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(3),
