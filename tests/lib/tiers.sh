@@ -33,7 +33,7 @@ lab_crowded_tests() { selected_tests crowded | sed 's/^/FullyQualifiedName=/' | 
 
 # The filter for what differs from one Docker release to the next.
 lab_engine_tests() {
-  printf 'FullyQualifiedName~.%s.\n' LabelTests LabelOptionTests LabelStartTests NetworkTests ComposeTests EngineRestartTests BridgeComparisonTests | paste -sd '|'
+  printf 'FullyQualifiedName~.%s.\n' LabelTests LabelOptionTests LabelStartTests NetworkTests ComposeTests EngineRestartTests | paste -sd '|'
 }
 
 # The filter for what can differ by kernel in tests/Linux. It leaves out parsers, plans and wireguard-go.
