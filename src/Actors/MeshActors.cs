@@ -1,3 +1,5 @@
+using MeshNet.Actors.Dns;
+
 namespace MeshNet.Actors;
 
 /// <summary>The mesh actors that the Docker adapters send requests to.</summary>
@@ -16,13 +18,13 @@ public sealed record MeshActors(IActorRef Mesh, IActorRef Driver, IActorRef Name
 /// afterwards. Reply: <see cref="Acknowledged"/>, or <see cref="Refused"/> to fail the join.
 /// </summary>
 /// <param name="View">A view that has the endpoint.</param>
-/// <param name="SandboxPath">The file that is, or will be, the container's network namespace; null for the same.</param>
+/// <param name="Sandbox">What is, or will be, the container's network namespace; null for the same.</param>
 /// <param name="Labels">Null if Docker did not name the container in time.</param>
 /// <param name="UsesOwnGateway">The container gets a link to MeshNet's gateway bridge instead of Docker's.</param>
 public sealed record ContainerJoining(
     MeshView View,
     ImmutableArray<EndpointId> Endpoints,
-    string? SandboxPath,
+    NameSandbox? Sandbox,
     ImmutableSortedDictionary<string, string>? Labels,
     bool UsesOwnGateway)
 {

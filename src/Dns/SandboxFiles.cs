@@ -10,20 +10,20 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
     private const string Extension = ".json";
     private const string ProcessPath = "/proc/";
 
-    /// <summary>Requests kept in memory only: they survive an actor restart but not a daemon restart.</summary>
-    private readonly SortedDictionary<EndpointId, ServeSandbox> _inMemory = [];
+    /// <summary>Sandboxes kept in memory only: they survive an actor restart but not a daemon restart.</summary>
+    private readonly SortedDictionary<EndpointId, EndpointSandbox> _inMemory = [];
 
     public RememberedSandboxes Read()
     {
-        ImmutableArray<ServeSandbox>.Builder requests = ImmutableArray.CreateBuilder<ServeSandbox>();
-        requests.AddRange(_inMemory.Values);
+        ImmutableArray<EndpointSandbox>.Builder sandboxes = ImmutableArray.CreateBuilder<EndpointSandbox>();
+        sandboxes.AddRange(_inMemory.Values);
         ImmutableArray<string>.Builder damaged = ImmutableArray.CreateBuilder<string>();
         string[] files = Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
         foreach (string file in files.Order(StringComparer.Ordinal))
         {
             try
             {
-                requests.Add(ReadOne(file));
+                sandboxes.Add(ReadOne(file));
             }
             catch (Exception exception) when (exception is JsonException or FormatException or OverflowException)
             {
@@ -34,24 +34,24 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
             }
         }
 
-        return new(requests.ToImmutable(), damaged.ToImmutable());
+        return new(sandboxes.ToImmutable(), damaged.ToImmutable());
     }
 
-    public void Remember(ServeSandbox request)
+    public void Remember(EndpointSandbox sandbox)
     {
-        if (request.SandboxPath.StartsWith(ProcessPath, StringComparison.Ordinal))
+        if (sandbox.SandboxPath.StartsWith(ProcessPath, StringComparison.Ordinal))
         {
-            Forget(request.Endpoint);
-            _inMemory[request.Endpoint] = request;
+            Forget(sandbox.Endpoint);
+            _inMemory[sandbox.Endpoint] = sandbox;
             return;
         }
 
-        _inMemory.Remove(request.Endpoint);
+        _inMemory.Remove(sandbox.Endpoint);
         Directory.CreateDirectory(directory);
         SandboxFile content = new(
-            request.Endpoint.ToString(), request.Network.ToString(), request.SandboxPath, request.EngineResolver, request.ResolverFile,
-            IsResolverFileOwn: !request.IsResolverFileForeign, [.. request.Servers.Select(server => server.ToString())], request.HasLocalNetworks);
-        string file = FileOf(request.Endpoint);
+            sandbox.Endpoint.ToString(), sandbox.Network.ToString(), sandbox.SandboxPath, sandbox.EngineResolver, sandbox.ResolverFile,
+            IsResolverFileOwn: !sandbox.IsResolverFileForeign, [.. sandbox.Servers.Select(server => server.ToString())], sandbox.HasLocalNetworks);
+        string file = FileOf(sandbox.Endpoint);
         File.WriteAllText(file + ".new", JsonSerializer.Serialize(content, SandboxJson.Default.SandboxFile));
         File.Move(file + ".new", file, overwrite: true);
     }
@@ -68,7 +68,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
 
     private string FileOf(EndpointId endpoint) => Path.Combine(directory, endpoint + Extension);
 
-    private static ServeSandbox ReadOne(string file)
+    private static EndpointSandbox ReadOne(string file)
     {
         SandboxFile content = JsonSerializer.Deserialize(File.ReadAllText(file), SandboxJson.Default.SandboxFile)
             ?? throw new JsonException("it is empty");
@@ -86,7 +86,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
     }
 }
 
-/// <summary>The on-disk form of a request to serve DNS in a sandbox.</summary>
+/// <summary>The on-disk form of an endpoint's sandbox.</summary>
 /// <param name="IsResolverFileOwn">Earlier versions did not check ownership, so a resolver file that they recorded is treated as read-only.</param>
 internal sealed record SandboxFile(
     string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false, string?[]? Servers = null,

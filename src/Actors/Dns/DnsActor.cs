@@ -21,7 +21,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private static readonly TimeSpan s_healthInterval = TimeSpan.FromSeconds(2);
 
     private readonly INameServers _servers;
-    private readonly SavedSandboxes _saved;
     private readonly IActorRef _mesh;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
@@ -34,11 +33,10 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private LocalContainers _containers = LocalContainers.None;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    public DnsActor(INameServers servers, ISandboxMemory memory, IActorRef mesh)
+    public DnsActor(INameServers servers, IActorRef mesh)
         : base(new(Retries))
     {
         _servers = servers;
-        _saved = new(memory, new(Context.System), _log);
         _mesh = mesh;
         _dnsRepairs = new(Context.System, _log, "dns");
         _virtualIpRepairs = new(Context.System, _log, "virtual-ips");
@@ -48,7 +46,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
-        Receive<LocalContainers>(WatchLookups);
+        Receive<LocalContainers>(OnContainers);
         Receive<CheckHealth>(_ => OnCheckHealth());
         Receive<Drifted>(OnDrifted);
         Receive<Applied>(OnApplied);
@@ -59,16 +57,15 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<GetDnsStatus>(_ => Sender.Tell(Status()));
     }
 
-    public static FeatureActor Feature(INameServers servers, ISandboxMemory memory) => new(typeof(DnsActor), "names", (_, parts) => Props(servers, memory, parts.Mesh));
+    public static FeatureActor Feature(INameServers servers) => new(typeof(DnsActor), "names", (_, parts) => Props(servers, parts.Mesh));
 
-    public static Props Props(INameServers servers, ISandboxMemory memory, IActorRef mesh) =>
-        PropsFactory.Create(() => new DnsActor(servers, memory, mesh));
+    public static Props Props(INameServers servers, IActorRef mesh) =>
+        PropsFactory.Create(() => new DnsActor(servers, mesh));
 
     protected override void PreStart()
     {
         IActorRef self = Self;
         _servers.WatchRules(path => self.Tell(new Drifted(path), ActorRefs.NoSender));
-        _saved.Read();
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
         LocalContainersActor.Subscribe(Context);
@@ -81,7 +78,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         Context.System.EventStream.Unsubscribe(Self);
         _problems.Clear();
-        _saved.ClearProblem();
         foreach (Sandbox sandbox in _sandboxes.Values.Where(sandbox => sandbox.State is SandboxState.Starting or SandboxState.Serving))
         {
             sandbox.Start?.Cancel();
@@ -123,13 +119,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         IReadOnlySet<NetworkId> changed = _tables.Update(view);
         _health.Follow(view);
-        foreach (ServeSandbox request in _saved.TakeInherited(view))
-        {
-            Sandbox sandbox = Want(request);
-            sandbox.Container ??= new() { Servers = request.Servers, IsPending = request.HasLocalNetworks, AreLocalNamesPending = request.HasLocalNetworks };
-            TakeReport(sandbox);
-        }
-
         foreach (Sandbox sandbox in _sandboxes.Values.ToList())
         {
             if (sandbox.Endpoints.Values.Any(changed.Contains))
@@ -141,11 +130,34 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         }
     }
 
-    private void OnServe(ServeSandbox request)
+    /// <summary>Follows only changes, so a namespace that has ended is not awaited again.</summary>
+    private void OnContainers(LocalContainers containers)
     {
+        ImmutableSortedDictionary<EndpointId, EndpointSandbox> former = _containers.Sandboxes;
+        _containers = containers;
+        _servers.WatchLookups(NameResolved.ObserversOf(containers, Context.System.EventStream));
+        foreach (EndpointId ended in former.Keys.Except(containers.Sandboxes.Keys))
+        {
+            Forget(ended, except: null);
+        }
+
+        List<Sandbox> changed =
+        [
+            .. containers.Sandboxes.Values.Where(one => one.Place != former.GetValueOrDefault(one.Endpoint)?.Place)
+                .Select(Want),
+        ];
+        changed.ForEach(Advance);
+    }
+
+    private void OnServe(ServeSandbox asked)
+    {
+        if (!_containers.Sandboxes.TryGetValue(asked.Endpoint, out EndpointSandbox? request))
+        {
+            Sender.Tell(new Refused("DNS does not know the container's network namespace yet", RefusalCode.Missing));
+            return;
+        }
+
         Sandbox sandbox = Want(request);
-        _saved.Save(sandbox.RequestFor(request.Endpoint));
-        TakeReport(sandbox);
         if (sandbox.AwaitingServer.Count < RequestsPerSandboxMax)
         {
             sandbox.AwaitingServer.Add(Sender);
@@ -161,21 +173,21 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             Queue.Add(request.SandboxPath);
         }
 
-        Publish(sandbox);
         Advance(sandbox);
     }
 
     /// <summary>Records the desired state; <see cref="Advance"/> applies it.</summary>
-    private Sandbox Want(ServeSandbox request)
+    private Sandbox Want(EndpointSandbox request)
     {
         if (!_sandboxes.TryGetValue(request.SandboxPath, out Sandbox? sandbox))
         {
-            sandbox = new Sandbox(new NameSandbox(request.SandboxPath, request.EngineResolver, request.ResolverFile));
+            sandbox = new Sandbox(request.Place);
             _sandboxes.Add(request.SandboxPath, sandbox);
         }
 
         // A container attached by label gets Docker's resolver later if it joins a plugin network.
-        sandbox.Place = sandbox.Place with { EngineResolver = sandbox.Place.EngineResolver || request.EngineResolver };
+        bool hasResolver = sandbox.Place.EngineResolver || request.EngineResolver || request.HasLocalNetworks;
+        sandbox.Place = sandbox.Place with { EngineResolver = hasResolver };
         if (request.ResolverFile is not null)
         {
             sandbox.Place = sandbox.Place with { ResolverFile = request.ResolverFile, IsResolverFileForeign = request.IsResolverFileForeign };
@@ -183,14 +195,15 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         Forget(request.Endpoint, except: sandbox);
         sandbox.Endpoints[request.Endpoint] = request.Network;
-        WatchLookups(_containers);
-        return sandbox;
-    }
+        if (!request.IsPending)
+        {
+            bool waits = request.HasLocalNetworks;
+            sandbox.Container ??= new() { Servers = request.Servers, IsPending = waits, AreLocalNamesPending = waits };
+        }
 
-    private void WatchLookups(LocalContainers containers)
-    {
-        _containers = containers;
-        _servers.WatchLookups(NameResolved.ObserversOf(containers, _sandboxes.Values, Context.System.EventStream));
+        TakeReport(sandbox);
+        Publish(sandbox);
+        return sandbox;
     }
 
     private void OnRunning(RunningContainers running)
@@ -226,9 +239,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     /// <returns>Whether there is a new one.</returns>
     private bool TakeReport(Sandbox sandbox)
     {
-        ContainerDns? former = sandbox.Container;
         if (sandbox.Endpoints.Keys.Select(_running.ByEndpoint.GetValueOrDefault).FirstOrDefault(found => found is not null) is not { } container
-            || ReferenceEquals(container, former))
+            || ReferenceEquals(container, sandbox.Container))
         {
             return false;
         }
@@ -236,15 +248,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         sandbox.Container = container;
         // Docker starts its resolver when a container that was attached by label is connected to a user-defined network.
         sandbox.Place = sandbox.Place with { EngineResolver = sandbox.Place.EngineResolver || !container.LocalNetworks.IsEmpty };
-        former ??= ContainerDns.Default;
-        if (former.IsPending || !former.Servers.SequenceEqual(container.Servers) || former.LocalNetworks.IsEmpty != container.LocalNetworks.IsEmpty)
-        {
-            foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
-            {
-                _saved.Save(sandbox.RequestFor(endpoint));
-            }
-        }
-
         return true;
     }
 
@@ -260,7 +263,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private void OnRelease(ReleaseSandbox request)
     {
-        _saved.Delete(request.Endpoint);
         Sandbox? sandbox = Forget(request.Endpoint, except: null);
         if (sandbox is { Endpoints.Count: 0, State: not SandboxState.Waiting })
         {
@@ -488,11 +490,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private void OnGone(Sandbox sandbox, string reason)
     {
         _log.Info("DNS server stopped in {0}: {1}", PathForLog(sandbox), reason);
-        foreach (EndpointId endpoint in sandbox.Endpoints.Keys)
-        {
-            _saved.Delete(endpoint);
-        }
-
         sandbox.Endpoints.Clear();
         sandbox.Links.Clear();
         Answer(sandbox.AwaitingServer, new Refused(reason, RefusalCode.StepFailed));

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Actors.Dns;
 
 /// <summary>DNS servers inside this host's sandboxes, one for each.</summary>
-public interface INameServers
+public interface INameServers : IBlockingAdapter
 {
     /// <summary>Totals of all servers since the daemon started.</summary>
     NameCounts Counts { get; }
@@ -53,7 +53,7 @@ public sealed record SandboxRepairs(KernelResult Dns, KernelResult VirtualIps);
 /// <param name="ResolverFile">The host path of the container's resolv.conf if it must be pointed at this server; else null.</param>
 public sealed record NameSandbox(string Path, bool EngineResolver, string? ResolverFile)
 {
-    /// <inheritdoc cref="ServeSandbox.IsResolverFileForeign"/>
+    /// <inheritdoc cref="EndpointSandbox.IsResolverFileForeign"/>
     public bool IsResolverFileForeign { get; init; }
 }
 

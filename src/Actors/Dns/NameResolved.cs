@@ -9,14 +9,13 @@ public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, TaskCom
 {
     /// <summary>The observers for <see cref="INameServers.WatchLookups"/>.</summary>
     internal static ImmutableSortedDictionary<string, Func<DnsLookup, Task>> ObserversOf(
-        LocalContainers containers, IEnumerable<Sandbox> sandboxes, EventStream events)
+        LocalContainers containers, EventStream events)
     {
         IEnumerable<KeyValuePair<string, Func<DnsLookup, Task>>> observers =
             from container in containers.All
             where container.NeedsRules
-            from sandbox in sandboxes
-            where container.Endpoints.Any(sandbox.Endpoints.ContainsKey)
-            select KeyValuePair.Create(sandbox.Place.Path, (DnsLookup lookup) => Publish(container, lookup, events));
+            from sandbox in container.Endpoints.Select(containers.Sandboxes.GetValueOrDefault).OfType<EndpointSandbox>()
+            select KeyValuePair.Create(sandbox.SandboxPath, (DnsLookup lookup) => Publish(container, lookup, events));
         return observers.DistinctBy(one => one.Key).ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 

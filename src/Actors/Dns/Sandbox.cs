@@ -55,13 +55,5 @@ internal sealed class Sandbox(NameSandbox place)
 
     public void LoseServer() => (State, Server, AppliedVirtualIps, VirtualIpError, UnverifiedRepair) = (SandboxState.Waiting, null, [], null, null);
 
-    /// <summary>The request from which the next daemon resumes serving one of its endpoints.</summary>
-    public ServeSandbox RequestFor(EndpointId endpoint) => new(endpoint, Endpoints[endpoint], Place.Path, Place.EngineResolver, Place.ResolverFile)
-    {
-        IsResolverFileForeign = Place.IsResolverFileForeign,
-        Servers = Container?.Servers ?? [],
-        HasLocalNetworks = Container is { LocalNetworks.IsEmpty: false },
-    };
-
     private static bool HaveSameRule(VirtualIp one, VirtualIp other) => one.Address == other.Address && one.Containers.SequenceEqual(other.Containers);
 }

@@ -375,7 +375,6 @@ public sealed class DockerActor : WorkQueueActor
                 OnNotice(new(removed));
             }
 
-            _mesh.Names.Tell(new ReleaseSandbox(endpoint.Id));
             _mesh.Gateway.Tell(new DisconnectGatewayBridge(endpoint.Id));
             _mesh.Driver.Tell(new RemoveLink(network.Id, endpoint.Id));
         }

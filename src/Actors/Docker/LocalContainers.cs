@@ -1,3 +1,4 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 
@@ -10,6 +11,10 @@ namespace MeshNet.Actors.Docker;
 public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
 {
     public static readonly LocalContainers None = new([]);
+
+    /// <summary>The namespace of each endpoint that has joined one.</summary>
+    public ImmutableSortedDictionary<EndpointId, EndpointSandbox> Sandboxes { get; init; } =
+        ImmutableSortedDictionary<EndpointId, EndpointSandbox>.Empty;
 
     public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
 

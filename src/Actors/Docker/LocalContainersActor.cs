@@ -1,3 +1,4 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
@@ -6,8 +7,8 @@ using MeshNet.Protocol.Egress;
 namespace MeshNet.Actors.Docker;
 
 /// <summary>
-/// Publishes <see cref="LocalContainers"/>: each container's labels, process and links, from whichever of the join,
-/// Docker's API, the store and the kernel knows them first (ADR 123).
+/// Publishes <see cref="LocalContainers"/>: each container's labels, process, namespace and links, from whichever of
+/// the join, Docker's API, the store and the kernel knows them first (ADR 123).
 /// </summary>
 public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 {
@@ -19,25 +20,33 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly BootLabels _stored;
+    private readonly SavedSandboxes _saved;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly TrackedEndpoints _endpoints = new();
     private readonly HashSet<string> _searches = [];
     private ContainerTable _listed = ContainerTable.Empty;
+    private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;
     private IDisposable? _watch;
     private bool _hasChanged = true;
 
     public LocalContainersActor(
-        ISandboxReader sandboxes, IContainerProcesses processes, IDurableStore store, IActorRef mesh)
+        ISandboxReader reader, ISandboxMemory saved, IContainerProcesses processes, IDurableStore store, IActorRef mesh)
     {
-        _sandboxes = sandboxes;
+        _sandboxes = reader;
+        _saved = new(saved, new(Context.System), _log);
         _processes = processes;
         _mesh = mesh;
         _stored = new(store);
         Receive<MeshView>(OnView);
         Receive<ContainerJoining>(OnJoining);
         Receive<ContainerTable>(OnListed);
+        Receive<RunningContainers>(running =>
+        {
+            _running = running;
+            _saved.Follow(running);
+        });
         Receive<EngineEvent>(OnEngineEvent);
         Receive<KernelChanged>(_ => OnLinkChanged());
         Receive<Found>(OnFound);
@@ -50,11 +59,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     /// <summary>New links are held meanwhile, so every starting container waits for its link to be found.</summary>
     private bool IsUrgent => _current.All.Any(one => one.IsStarting && one.NeedsRules);
 
-    public static FeatureActor Feature(ISandboxReader sandboxes, IContainerProcesses processes)
+    public static FeatureActor Feature(ISandboxReader reader, ISandboxMemory saved, IContainerProcesses processes)
     {
         FeatureActor feature = FeatureActor.Of(
             "containers",
-            (setup, parts) => new LocalContainersActor(sandboxes, processes, setup.Adapters.Store, parts.Mesh));
+            (setup, parts) => new LocalContainersActor(reader, saved, processes, setup.Adapters.Store, parts.Mesh));
         return feature with { IsJoinHook = true };
     }
 
@@ -68,9 +77,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     protected override void PreStart()
     {
         IActorRef self = Self;
+        _saved.Read();
         _watch = _sandboxes.WatchLinks(() => self.Tell(new KernelChanged(), ActorRefs.NoSender));
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<ContainerTable>(Self);
+        Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Context.System.EventStream.Subscribe<EngineEvent>(Self);
         Context.System.EventStream.Subscribe<LocalContainersWanted>(Self);
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
@@ -81,6 +92,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     {
         Context.System.EventStream.Unsubscribe(Self);
         _watch?.Dispose();
+        _saved.ClearProblem();
         _problems.Clear();
     }
 
@@ -102,9 +114,12 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
         foreach (TrackedEndpoint endpoint in joining.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
         {
-            if (joining.SandboxPath is { } path)
+            if (joining.Sandbox is { } sandbox)
             {
-                endpoint.JoinedPath = path;
+                _saved.Put(endpoint, sandbox);
+                OnStarted(endpoint.ContainerId);
+                endpoint.JoinedPath = sandbox.Path;
+                endpoint.NeedsProcess = joining.UsesOwnGateway && !endpoint.Network.HasNatGateway;
                 endpoint.ProcessId = null;
                 endpoint.HasExited = false;
                 endpoint.IsLeaving = false;
@@ -118,6 +133,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             }
         }
 
+        _saved.Follow(_running);
         _hasChanged = true;
         Refresh(Pass.Change);
         Sender.Tell(Acknowledged.Instance);
@@ -235,7 +251,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         if (_hasChanged)
         {
             _hasChanged = false;
-            Context.System.EventStream.Publish(_current);
+            _saved.KeepOnly(_endpoints);
+            Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All });
             RecheckSoon();
         }
     }
@@ -261,12 +278,12 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         _hasChanged = true;
     }
 
-    /// <summary>A search polls, so it begins during a start only if the first packets need an MTU.</summary>
+    /// <summary>A search polls, so it begins during a start only if the first packets depend on it.</summary>
     private void FindProcess(TrackedEndpoint endpoint, Pass pass)
     {
         string id = endpoint.ContainerId;
         bool isDue = endpoint.ProcessId is null
-            ? !endpoint.IsJoining || pass != Pass.Change || endpoint.Network.Mtu > 0
+            ? !endpoint.IsJoining || pass != Pass.Change || endpoint.Network.Mtu > 0 || endpoint.NeedsProcess
             : pass == Pass.Periodic && HasLostProcess(endpoint);
         if (isDue && !endpoint.HasExited && id.Length > 0 && _searches.Add(id))
         {
@@ -279,7 +296,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void ReadSandbox(TrackedEndpoint endpoint, LocalContainer container)
     {
-        if (endpoint.SandboxPath is not { } path || endpoint is { HasExited: true, IsStarting: false })
+        string? path = endpoint.SandboxPath ?? _saved.All.GetValueOrDefault(endpoint.Id)?.SandboxPath;
+        if (path is null || endpoint is { HasExited: true, IsStarting: false })
         {
             return;
         }

@@ -116,6 +116,9 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
 
     public int? ProcessId { get; set; }
 
+    /// <summary>MeshNet's gateway bridge waits for its process.</summary>
+    public bool NeedsProcess { get; set; }
+
     /// <summary>The namespace that the join named; null if the container joined under a previous daemon.</summary>
     public string? JoinedPath { get; set; }
 

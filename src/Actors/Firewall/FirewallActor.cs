@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Firewall;
@@ -18,6 +19,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
     private readonly IHostFirewall _firewall;
     private readonly ProblemReporter _problems = new(Context.System);
     private ImmutableArray<PortRange> _proxied = [];
+    private LocalContainers _containers = LocalContainers.None;
     private string? _layout;
     private bool _hadChanged;
     private bool _isFailing;
@@ -28,6 +30,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
     {
         _firewall = firewall;
         Receive<ProxiedPorts>(open => _proxied = open.Ports);
+        Receive<LocalContainers>(containers => _containers = containers);
         Receive<Poll>(_ => Try(OnPoll));
         Receive<Check>(_ =>
         {
@@ -42,6 +45,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<ProxiedPorts>(Self);
+        LocalContainersActor.Subscribe(Context);
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), Interval);
     }
 
@@ -66,7 +70,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
         if ((++_polls % PollsPerCheck == 0 || hasChanged || _isFailing) && !_isChecking)
         {
             _isChecking = true;
-            Await(_firewall.RefreshAsync(), () => new Check(), defect => new Status.Failure(defect));
+            Await(_firewall.RefreshAsync(_containers), () => new Check(), defect => new Status.Failure(defect));
         }
     }
 
@@ -102,8 +106,8 @@ public interface IHostFirewall : IBlockingAdapter
     /// <summary>A text that is cheap to read, and changes when the firewall is flushed or its FORWARD chain is reordered.</summary>
     string ReadLayout();
 
-    /// <summary>Asks the engine which containers can send probe packets. An unreachable engine is no failure.</summary>
-    Task RefreshAsync();
+    /// <summary>Asks the engine which of these can send probe packets. An unreachable engine is no failure.</summary>
+    Task RefreshAsync(LocalContainers containers);
 
     /// <summary>Sends probe packets from containers, and names the cause where they are lost.</summary>
     ImmutableArray<Problem> Check(ImmutableArray<PortRange> ingress);

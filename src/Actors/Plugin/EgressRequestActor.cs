@@ -7,67 +7,15 @@ internal sealed class EgressRequestActor(
     IActorRef gateway, IEngine engine, IContainerProcesses processes, PluginOptions options, SandboxWithoutGateway sandbox)
     : RequestActor(options.Timeout)
 {
+    /// <summary>In a burst of starts, Docker creates the process long after the join.</summary>
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromMinutes(1);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private string _containerId = sandbox.ContainerId;
 
-    protected override void Begin()
-    {
-        if (_containerId.Length > 0)
-        {
-            CountNetworks();
-            return;
-        }
+    protected override void Begin() => AwaitContainer(one => one.Id.Length > 0, CountNetworks, reason =>
+        Notify(GatewayProblems.ContainerUnknown.Raise(sandbox.Address, (sandbox.Address, reason)), reason));
 
-        IdentifyAsync().PipeTo(NextReply, success: id => new Identified(id));
-        Await<Identified>("Docker", OnIdentified, otherwise: reason =>
-        {
-            Context.System.EventStream.Publish(new Notice(GatewayProblems.ContainerUnknown.Raise(sandbox.Address, (address: sandbox.Address, reason))));
-            Fail(reason);
-        });
-    }
-
-    /// <summary>The join waited only briefly for a busy engine.</summary>
-    private async Task<string?> IdentifyAsync()
-    {
-        EngineNetwork? network = await engine.InspectNetworkAsync(sandbox.Join.EngineNetworkId, CancellationToken.None);
-        EngineAttachment? attachment = network?.Attachments.FirstOrDefault(attachment => attachment.EndpointId == sandbox.Join.EngineEndpointId);
-        return attachment is { ContainerId: "" } ? (await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None))?.Id : attachment?.ContainerId;
-    }
-
-    private void OnIdentified(Identified identified)
-    {
-        if (identified.ContainerId is null)
-        {
-            Fail("Docker no longer lists the container");
-            return;
-        }
-
-        _containerId = identified.ContainerId;
-        CountNetworks();
-    }
-
-    private void CountNetworks()
-    {
-        engine.FindContainerAsync(_containerId, CancellationToken.None).PipeTo(NextReply, success: container => new NetworksCounted(container?.NetworkCount ?? 0));
-        Await<NetworksCounted>("Docker", counted => AwaitProcess(counted.Count), otherwise: _ => AwaitProcess(networks: 1));
-    }
-
-    private void AwaitProcess(int networks)
-    {
-        processes.FindAsync(_containerId, CancellationToken.None)
-            .PipeTo(NextReply, success: process => new ProcessFound(process));
-        Await<ProcessFound>("the container's process", found =>
-        {
-            if (found.Process == 0)
-            {
-                Fail("the container has no process yet");
-            }
-            else
-            {
-                Connect(found.Process, networks);
-            }
-        });
-    }
+    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     protected override void Fail(string reason)
     {
@@ -75,31 +23,65 @@ internal sealed class EgressRequestActor(
         Finish();
     }
 
-    private void Connect(int process, int networks) => Ask<Acknowledged>(
-        gateway,
-        new ConnectGatewayBridge(sandbox.Join.Endpoint, _containerId, process, sandbox.Join.Ports) { FirstInterface = Math.Max(1, networks) },
-        _ => Finish(),
-        OnRefused);
-
-    /// <summary>A container that has ended meanwhile is no reason for a notice.</summary>
-    private void OnRefused(string reason)
+    /// <summary>A step that needs the containers asks for them again.</summary>
+    protected override void Unhandled(object message)
     {
-        processes.FindAsync(_containerId, CancellationToken.None).PipeTo(NextReply, success: process => new ProcessFound(process));
-        Await<ProcessFound>("the container's process", found =>
+        if (message is not LocalContainers)
         {
-            if (found.Process != 0)
+            base.Unhandled(message);
+        }
+    }
+
+    private void AwaitContainer(Predicate<LocalContainer> isReady, Action<LocalContainer> then, Action<string> late)
+    {
+        LocalContainersActor.Subscribe(Context);
+        Await<LocalContainers>("Docker", all => Check(all.With(sandbox.Join.Endpoint)), late, s_startTimeout);
+
+        void Check(LocalContainer? container)
+        {
+            if (container is null)
             {
-                string container = EndpointRecord.ShortId(_containerId);
-                Context.System.EventStream.Publish(new Notice(GatewayProblems.ConnectFailed.Raise(container, (container, reason))));
+                Finish();
+            }
+            else if (isReady(container))
+            {
+                then(container);
+            }
+        }
+    }
+
+    private void CountNetworks(LocalContainer container)
+    {
+        engine.FindContainerAsync(container.Id, CancellationToken.None)
+            .PipeTo(NextReply, success: listed => new NetworksCounted(listed?.NetworkCount ?? 0));
+        Await<NetworksCounted>("Docker", counted => AwaitProcess(counted.Count), otherwise: _ => AwaitProcess(networks: 1));
+    }
+
+    private void AwaitProcess(int networks) =>
+        AwaitContainer(one => one.ProcessId > 0, one => Connect(one.Id, one.ProcessId!.Value, networks), Fail);
+
+    private void Connect(string id, int process, int networks)
+    {
+        ConnectGatewayBridge request = new(sandbox.Join.Endpoint, id, process, sandbox.Join.Ports);
+        Ask<Acknowledged>(gateway, request with { FirstInterface = Math.Max(1, networks) }, _ => Finish(), reason =>
+        {
+            // A container that has ended meanwhile is no reason for a notice.
+            if (!processes.IsRunning(process))
+            {
+                Fail(reason);
+                return;
             }
 
-            Fail(reason);
+            string container = EndpointRecord.ShortId(id);
+            Notify(GatewayProblems.ConnectFailed.Raise(container, (container, reason)), reason);
         });
     }
 
-    private sealed record Identified(string? ContainerId);
+    private void Notify(Problem problem, string reason)
+    {
+        Context.System.EventStream.Publish(new Notice(problem));
+        Fail(reason);
+    }
 
     private sealed record NetworksCounted(int Count);
-
-    private sealed record ProcessFound(int Process);
 }

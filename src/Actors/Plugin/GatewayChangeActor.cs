@@ -27,7 +27,7 @@ internal sealed class GatewayChangeActor(
         ];
         return others.IsEmpty
             ? null
-            : new(view, others, SandboxPath: null, Labels: null, UsesOwnGateway: false) { Leaving = leaving };
+            : new(view, others, Sandbox: null, Labels: null, UsesOwnGateway: false) { Leaving = leaving };
     }
 
     protected override void Begin() => AskJoinHooks(mesh, _ => change, () => Answer(Acknowledged.Instance));

@@ -18,7 +18,6 @@ internal sealed class JoinRequestActor(
     private readonly PluginOptions _options = options;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private ContainerFound _container = ContainerFound.None;
-    private bool _answered;
 
     /// <summary>Docker holds the container's lock, so only list calls work. If the lookup times out, the start event supplies the name.</summary>
     protected override void Begin()
@@ -48,15 +47,7 @@ internal sealed class JoinRequestActor(
 
     protected override void Fail(string reason)
     {
-        if (_answered)
-        {
-            _log.Warning("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), new About(Container: _container.Name).Says(_container.Name), reason);
-        }
-        else
-        {
-            caller.Tell(new Refused(reason, RefusalCode.StepFailed));
-        }
-
+        caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         Finish();
     }
 
@@ -76,7 +67,7 @@ internal sealed class JoinRequestActor(
         view => new(
             view,
             [created.Endpoint],
-            join.SandboxPath,
+            new(join.SandboxPath, EngineResolver: true, ResolverFile: null),
             _container.Labels,
             _options.OwnGateway || NatEndpoint.Of(view, created) is not null),
         then);
@@ -108,7 +99,6 @@ internal sealed class JoinRequestActor(
                 }
 
                 mesh.Driver.Tell(new RemoveLink(id, stale.Id), ActorRefs.NoSender);
-                mesh.Names.Tell(new ReleaseSandbox(stale.Id), ActorRefs.NoSender);
                 Ask<Acknowledged>(mesh.Mesh, new DeleteEndpoint(stale.Id), _ => Join(Fail));
             },
             _ => Fail(reason));
@@ -212,25 +202,15 @@ internal sealed class JoinRequestActor(
     private void Answer(EndpointBound created, SandboxJoined joined)
     {
         caller.Tell(joined);
-        _answered = true;
         _log.Info(
             "endpoint {0}: container {1} has {2} in network {3}",
             created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText, created.Network.ToShortString());
         if (joined.OwnGateway)
         {
-            Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText, _container.Id));
+            Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText));
         }
 
-        Ask<Acknowledged>(
-            mesh.Names,
-            new ServeSandbox(created.Endpoint, created.Network, join.SandboxPath, EngineResolver: true),
-            _ => Finish(),
-            late =>
-            {
-                // A busy engine may create the sandbox after this timeout, and the DNS actor reports its own errors.
-                _log.Debug("endpoint {0}: container {1}: {2}", join.Endpoint.ToShortString(), new About(Container: _container.Name).Says(_container.Name), late);
-                Finish();
-            });
+        Finish();
     }
 
     private async Task<ContainerFound> LookUpAsync()

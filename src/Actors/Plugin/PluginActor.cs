@@ -204,7 +204,6 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Delete(MeshActors mesh, DeleteEndpoint delete)
     {
         mesh.Mesh.Forward(delete);
-        mesh.Names.Tell(new ReleaseSandbox(delete.Endpoint));
         if (_options.OwnGateway || _view?.Networks.Values.Any(network => network.Record.HasNatGateway) == true)
         {
             mesh.Gateway.Tell(new DisconnectGatewayBridge(delete.Endpoint));

@@ -33,8 +33,7 @@ public sealed record SandboxJoined(string InterfaceName, bool OwnGateway)
 public sealed record LeaveSandbox(string EngineNetworkId, EndpointId Endpoint);
 
 /// <summary>From a join to the plugin: MeshNet must provide this sandbox's egress.</summary>
-/// <param name="ContainerId">Empty if Docker did not name the container in time.</param>
-internal sealed record SandboxWithoutGateway(JoinSandbox Join, string Address, string ContainerId);
+internal sealed record SandboxWithoutGateway(JoinSandbox Join, string Address);
 
 /// <summary>To the plugin: this host is in a mesh, and these are the actors to ask.</summary>
 public sealed record MeshEntered(MeshActors Actors);

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Dns;
 using MeshNet.Linux.Dns;
 
 namespace MeshNet.Features.Dns;
@@ -7,7 +6,7 @@ namespace MeshNet.Features.Dns;
 public static class DnsFeature
 {
     public static readonly Feature Names = new(
-        host => DnsActor.Feature(host.NameServers, new SandboxFiles(Path.Combine(host.Settings.RunDirectory, "names"))),
+        host => DnsActor.Feature(host.NameServers),
         new ProblemFeature(
             "DNS and virtual IPs",
             [

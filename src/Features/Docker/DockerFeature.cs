@@ -1,13 +1,16 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Dns;
 
 namespace MeshNet.Features.Docker;
 
 public static class DockerFeature
 {
-    public static readonly Feature Containers =
-        new(host => LocalContainersActor.Feature(new SandboxReader(host.Gateway), host.Processes));
+    public static readonly Feature Containers = new(host => LocalContainersActor.Feature(
+        new SandboxReader(host.Gateway),
+        new SandboxFiles(Path.Combine(host.Settings.RunDirectory, "names")),
+        host.Processes));
 
     public static readonly Feature Events = new(
         host => DockerActor.Feature(host.Engine, host.Processes),

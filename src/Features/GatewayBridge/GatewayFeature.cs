@@ -55,9 +55,11 @@ public static class GatewayFeature
 
     private static async Task<Diagnosis?> ExamineAsync(ExaminedHost host)
     {
-        // The doctor has no earlier answer of the engine to fall back on, so it waits longer than the daemon.
+        // The doctor works without a daemon, so it asks the engine for processes, and waits while containers start.
         HostFirewall firewall = new(host.Gateway, host.Engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
-        await firewall.RefreshAsync().ConfigureAwait(false);
+        await firewall.RefreshAsync(async (id, limit) =>
+            (await host.Engine.InspectContainerAsync(id, limit).ConfigureAwait(false))?.ProcessId)
+            .ConfigureAwait(false);
         try
         {
             FirewallState state = firewall.Read(host.Mesh.OpenIngress);

@@ -24,14 +24,17 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
     /// <summary>Null while the engine is unreachable or has no docker_gwbridge.</summary>
     private volatile DockerSide? _docker;
 
-    /// <summary>Inspecting a container waits while it starts or stops. The daemon then goes on with the engine's last answer.</summary>
+    /// <summary>After this time, the daemon goes on with a busy engine's last answer.</summary>
     public TimeSpan EngineTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     public string ReadLayout() => string.Join('\n', IptablesBackends.InUse(host)
         .SelectMany(iptables => iptables.Rules(Filter, ForwardChain) ?? [])
         .Concat(NftablesTable.Names(host.Namespace).Where(table => table.Contains(" meshnet_", StringComparison.Ordinal))));
 
-    public async Task RefreshAsync()
+    public Task RefreshAsync(LocalContainers containers) =>
+        RefreshAsync((id, _) => Task.FromResult(containers.ProcessOf(id)));
+
+    public async Task RefreshAsync(Func<string, CancellationToken, Task<int?>> findProcess)
     {
         using CancellationTokenSource limit = new(EngineTimeout);
         EngineNetwork? network = null;
@@ -41,11 +44,12 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
             network = await engine.InspectNetworkAsync(DockerBridge, limit.Token).ConfigureAwait(false);
 
             // Swarm's own sandbox is listed too, but is no container.
-            foreach (EngineAttachment attachment in (network?.Attachments ?? []).Where(one => one.ContainerId.All(char.IsAsciiHexDigit)).Take(SendersMax))
+            foreach (EngineAttachment attachment in (network?.Attachments ?? []).Where(one => one.ContainerId.All(char.IsAsciiHexDigit)))
             {
-                if (await engine.InspectContainerAsync(attachment.ContainerId, limit.Token).ConfigureAwait(false) is { Running: true } container)
+                if (senders.Count < SendersMax
+                    && await findProcess(attachment.ContainerId, limit.Token).ConfigureAwait(false) is > 0 and int id)
                 {
-                    senders.Add(container.ProcessId);
+                    senders.Add(id);
                 }
             }
         }

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
+using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Dns;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 
@@ -8,11 +9,13 @@ namespace MeshNet.Actors.Tests.Dns;
 /// <summary>What the DNS actor makes of the engine's reports on running containers.</summary>
 public sealed class ContainerReportTests : ActorTestKit
 {
-    private static readonly ServeSandbox s_request = new(new EndpointId(9), Demo, "/var/run/docker/netns/0123456789ab", EngineResolver: true);
+    private static readonly EndpointSandbox s_request = new(new EndpointId(9), Demo, "/var/run/docker/netns/0123456789ab", EngineResolver: true);
+    private static readonly MeshView s_view = View(1, Network(Demo, "demo", "web", 5));
     private static readonly TimeSpan s_check = TimeSpan.FromSeconds(2);
 
     private readonly FakeNameServers _servers = new();
-    private readonly FakeSandboxMemory _memory = new();
+    private readonly FakeSandboxes _host = new();
+    private IActorRef _containers = ActorRefs.Nobody;
     private IActorRef _dns;
 
     public ContainerReportTests() => _dns = Start();
@@ -40,7 +43,7 @@ public sealed class ContainerReportTests : ActorTestKit
     [Fact]
     public void A_namespace_that_does_not_appear_is_a_problem_only_while_the_container_runs()
     {
-        Do(() => _dns.Tell(s_request, TestActor));
+        Do(() => _containers.Tell(FakeSandboxes.Joining(s_view, s_request), TestActor));
         Assert.Empty(Checked);
         Report(ContainerDns.Default);
         Assert.StartsWith("container web has no mesh DNS", Assert.Single(Checked).Message, StringComparison.Ordinal);
@@ -95,6 +98,7 @@ public sealed class ContainerReportTests : ActorTestKit
         Served();
         Report(new() { Servers = [chosen], LocalNetworks = [new("alpha", Internal: false, IsDualStack: false, Priority: 0)] });
         Do(() => Sys.Stop(_dns));
+        Do(() => Sys.Stop(_containers));
 
         _dns = Start();
         Do(_servers.Last.Succeed);
@@ -113,15 +117,16 @@ public sealed class ContainerReportTests : ActorTestKit
 
     private IActorRef Start()
     {
-        IActorRef dns = Sys.ActorOf(DnsActor.Props(_servers, _memory, ActorRefs.Nobody));
+        IActorRef dns = Sys.ActorOf(DnsActor.Props(_servers, ActorRefs.Nobody));
+        _containers = Sys.ActorOf(_host.Publisher(new(), ActorRefs.Nobody));
         RunUntilIdle();
-        Do(() => Sys.EventStream.Publish(View(1, Network(Demo, "demo", "web", 5))));
+        Do(() => Sys.EventStream.Publish(s_view));
         return dns;
     }
 
     private FakeNameServer Served()
     {
-        Do(() => _dns.Tell(s_request, TestActor));
+        Do(() => _containers.Tell(FakeSandboxes.Joining(s_view, s_request), TestActor));
         Do(_servers.Last.Succeed);
         return _servers.Last.Server;
     }

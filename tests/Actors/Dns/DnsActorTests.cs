@@ -1,4 +1,5 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Dns;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 
@@ -11,12 +12,20 @@ public sealed class DnsActorTests : ActorTestKit
     private static readonly NetworkView DemoView = Network(Demo, "demo", "web", 5);
 
     private readonly FakeNameServers _servers = new();
-    private readonly FakeSandboxMemory _memory = new();
     private readonly IActorRef _names;
+    private LocalContainers _containers = LocalContainers.None;
+    private int _lives;
 
     public DnsActorTests()
     {
-        _names = Sys.ActorOf(DnsActor.Props(_servers, _memory, ActorRefs.Nobody), "names");
+        TestProbe publisher = CreateTestProbe();
+        publisher.SetAutoPilot((_, _) =>
+        {
+            _lives++;
+            Sys.EventStream.Publish(_containers);
+        });
+        Sys.EventStream.Subscribe(publisher.Ref, typeof(LocalContainersWanted));
+        _names = Sys.ActorOf(DnsActor.Props(_servers, ActorRefs.Nobody), "names");
         RunUntilIdle();
     }
 
@@ -294,8 +303,7 @@ public sealed class DnsActorTests : ActorTestKit
     public void A_sandbox_that_gets_docker_s_resolver_later_is_served_anew_with_it()
     {
         Publish(View(1, DemoView));
-        _names.Tell(new ServeSandbox(new EndpointId(1), Demo, Path, EngineResolver: false, "/resolv.conf"), TestActor);
-        RunUntilIdle();
+        Serve(new EndpointSandbox(new EndpointId(1), Demo, Path, EngineResolver: false, "/resolv.conf"));
         FakeNameServer first = _servers.Last.Server;
         Do(_servers.Last.Succeed);
         ExpectMsg<Acknowledged>();
@@ -315,8 +323,7 @@ public sealed class DnsActorTests : ActorTestKit
     {
         FakeNameServer first = Served(1);
 
-        _names.Tell(new ServeSandbox(new EndpointId(1), Demo, "/proc/7/ns/net", EngineResolver: true), TestActor);
-        RunUntilIdle();
+        Serve(new EndpointSandbox(new EndpointId(1), Demo, "/proc/7/ns/net", EngineResolver: true));
 
         Assert.True(first.IsStopped);
         Assert.Equal("/proc/7/ns/net", _servers.Last.Sandbox.Path);
@@ -414,7 +421,7 @@ public sealed class DnsActorTests : ActorTestKit
         Assert.Equal((SandboxState.Starting, (string?)null), (status.State, status.Error));
         Do(present.Succeed);
         Assert.Equal(SandboxState.Serving, Assert.Single(Status().Sandboxes).State);
-        Assert.Equal((2, false), (_memory.Reads, present.Server.IsStopped));
+        Assert.Equal((2, false), (_lives, present.Server.IsStopped));
     }
 
     [Fact]
@@ -427,15 +434,11 @@ public sealed class DnsActorTests : ActorTestKit
         Do(former.Stopping.SetResult);
         Do(() => former.End(new IOException("broken")));
 
-        Assert.Equal(2, _memory.Reads);
+        Assert.Equal(2, _lives);
     }
 
-    /// <summary>The actor fails over a request, and starts anew.</summary>
-    private void FailOnce()
-    {
-        _memory.Defect = new InvalidOperationException("a defect");
-        Serve(2);
-    }
+    /// <summary>The actor fails over a malformed message, and starts anew.</summary>
+    private void FailOnce() => Do(() => _names.Tell(new LocalContainers(default)));
 
     private FakeNameServer Served(uint endpoint)
     {
@@ -446,10 +449,14 @@ public sealed class DnsActorTests : ActorTestKit
         return _servers.Last.Server;
     }
 
-    private void Serve(uint endpoint, NetworkId? network = null)
+    private void Serve(uint endpoint, NetworkId? network = null) =>
+        Serve(new EndpointSandbox(new EndpointId(endpoint), network ?? Demo, Path, EngineResolver: true));
+
+    private void Serve(EndpointSandbox sandbox)
     {
-        _names.Tell(new ServeSandbox(new EndpointId(endpoint), network ?? Demo, Path, EngineResolver: true), TestActor);
-        RunUntilIdle();
+        _containers = _containers with { Sandboxes = _containers.Sandboxes.SetItem(sandbox.Endpoint, sandbox) };
+        Sys.EventStream.Publish(_containers);
+        Do(() => _names.Tell(new ServeSandbox(sandbox.Endpoint), TestActor));
     }
 
     private void Release(uint endpoint)

@@ -5,36 +5,20 @@ namespace MeshNet.Actors.Tests.Dns;
 /// <summary>A run directory that outlives the actor, and takes nothing while the test says so.</summary>
 internal sealed class FakeSandboxMemory : ISandboxMemory
 {
-    public SortedDictionary<EndpointId, ServeSandbox> Kept { get; } = [];
+    public SortedDictionary<EndpointId, EndpointSandbox> Kept { get; } = [];
 
     public bool IsFull { get; set; }
 
-    /// <summary>Thrown once, by the next that is to be remembered.</summary>
-    public Exception? Defect { get; set; }
+    public RememberedSandboxes Read() => new([.. Kept.Values], []);
 
-    /// <summary>How many lives of the actor have begun.</summary>
-    public int Reads { get; private set; }
-
-    public RememberedSandboxes Read()
+    public void Remember(EndpointSandbox request)
     {
-        Reads++;
-        return new([.. Kept.Values], []);
-    }
-
-    public void Remember(ServeSandbox request)
-    {
-        if (Defect is { } defect)
-        {
-            Defect = null;
-            throw defect;
-        }
-
         if (IsFull)
         {
             throw new IOException("no space left on the device");
         }
 
-        Kept[request.Endpoint] = request;
+        Kept[request.Endpoint] = request with { IsPending = false };
     }
 
     public void Forget(EndpointId endpoint) => Kept.Remove(endpoint);

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
+using MeshNet.Actors.Tests.Docker;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 
 namespace MeshNet.Actors.Tests.Dns;
@@ -13,23 +14,31 @@ public sealed class SandboxMemoryTests : ActorTestKit
     private static readonly EndpointId Web = new(9);
 
     private static readonly MeshView WithWeb = View(1, Network(Demo, "demo", "web", 5));
-    private static readonly ServeSandbox Request = new(Web, Demo, Path, EngineResolver: true, "/resolv.conf");
+    private static readonly EndpointSandbox Request = new(Web, Demo, Path, EngineResolver: true, "/resolv.conf");
 
-    private readonly FakeSandboxMemory _memory = new();
+    private readonly FakeSandboxes _host = new();
+    private readonly FakeSandboxMemory _memory;
     private FakeNameServers _servers = new();
-    private IActorRef _names;
+    private IActorRef _names = ActorRefs.Nobody;
+    private IActorRef _containers = ActorRefs.Nobody;
 
-    public SandboxMemoryTests() => _names = Start();
+    public SandboxMemoryTests()
+    {
+        _memory = _host.Memory;
+        Start(ActorRefs.Nobody);
+    }
 
     [Fact]
-    public void A_sandbox_is_remembered_as_it_was_asked_for_and_forgotten_with_its_release()
+    public void A_sandbox_is_served_and_remembered_from_its_join_until_its_endpoint_ends()
     {
+        Publish(WithWeb);
         Serve(Request);
+        Do(_servers.Last.Succeed);
         Assert.Equal(Request, Assert.Single(_memory.Kept).Value);
 
-        _names.Tell(new ReleaseSandbox(Web), TestActor);
-        RunUntilIdle();
+        Publish(View(2));
         Assert.Empty(_memory.Kept);
+        Assert.True(_servers.Last.Server.IsStopped);
     }
 
     [Fact]
@@ -88,29 +97,17 @@ public sealed class SandboxMemoryTests : ActorTestKit
     }
 
     [Fact]
-    public void What_was_released_before_the_first_view_stays_released()
-    {
-        Serve(Request);
-        Restart();
-        _names.Tell(new ReleaseSandbox(Web), TestActor);
-
-        Publish(WithWeb);
-
-        Assert.Empty(_servers.Starts);
-        Assert.Empty(_memory.Kept);
-    }
-
-    [Fact]
-    public void A_sandbox_that_has_gone_meanwhile_is_forgotten()
+    public void A_sandbox_that_has_gone_meanwhile_is_not_awaited_again()
     {
         Serve(Request);
         Restart();
         Publish(WithWeb);
 
         Do(() => _servers.Last.Fail(new SandboxGoneException("nothing appeared")));
-        RunUntilIdle();
+        Advance(TimeSpan.FromSeconds(10));
+        Serve(Request);
 
-        Assert.Empty(_memory.Kept);
+        Assert.Single(_servers.Starts);
     }
 
     [Fact]
@@ -120,12 +117,11 @@ public sealed class SandboxMemoryTests : ActorTestKit
         _memory.IsFull = true;
         Serve(Request);
         Do(_servers.Last.Succeed);
-        ExpectMsg<Acknowledged>();
+        Assert.Equal(5u, _servers.Last.Server.Find("web"));
         Assert.Contains("no space left", Error(), StringComparison.Ordinal);
 
         _memory.IsFull = false;
-        Serve(Request);
-        ExpectMsg<Acknowledged>();
+        Serve(Request with { SandboxPath = Path + "-new" });
         Assert.Null(Error());
     }
 
@@ -134,37 +130,34 @@ public sealed class SandboxMemoryTests : ActorTestKit
     {
         Serve(Request);
         TestProbe mesh = CreateTestProbe();
-        Sys.Stop(_names);
-        _servers = new FakeNameServers();
-        _names = Sys.ActorOf(DnsActor.Props(_servers, _memory, mesh.Ref));
-        mesh.ExpectMsg<GetMeshView>();
+        mesh.SetAutoPilot((sender, _) => sender.Tell(WithWeb));
 
-        mesh.Reply(WithWeb);
-        RunUntilIdle();
+        Restart(mesh.Ref);
 
         Assert.Equal(Path, Assert.Single(_servers.Starts).Sandbox.Path);
     }
 
-    /// <summary>The actor is gone without a word, as after a kill, and a new one starts over the same directory.</summary>
-    private void Restart()
+    /// <summary>The actors are gone without a word, as after a kill, and new ones use the same directory.</summary>
+    private void Restart(IActorRef? mesh = null)
     {
         Sys.Stop(_names);
+        Sys.Stop(_containers);
         RunUntilIdle();
         _servers = new FakeNameServers();
-        _names = Start();
+        Start(mesh ?? ActorRefs.Nobody);
     }
 
-    private IActorRef Start()
+    private void Start(IActorRef mesh)
     {
-        IActorRef names = Sys.ActorOf(DnsActor.Props(_servers, _memory, ActorRefs.Nobody));
+        _names = Sys.ActorOf(DnsActor.Props(_servers, mesh));
+        _containers = Sys.ActorOf(_host.Publisher(new(), mesh));
         RunUntilIdle();
-        return names;
     }
 
-    private void Serve(ServeSandbox request)
+    private void Serve(EndpointSandbox sandbox)
     {
-        _names.Tell(request, TestActor);
-        RunUntilIdle();
+        Do(() => _containers.Tell(FakeSandboxes.Joining(WithWeb, sandbox), TestActor));
+        ExpectMsg<Acknowledged>();
     }
 
     private void Publish(MeshView view)

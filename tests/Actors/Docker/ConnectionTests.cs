@@ -155,7 +155,6 @@ public sealed class ConnectionTests : EngineTestKit
         Advance(TimeSpan.FromSeconds(30));
 
         Assert.Contains(new RemoveLink(Demo, WebEndpoint), Asked);
-        Assert.Contains(new ReleaseSandbox(WebEndpoint), Asked);
         Assert.Contains(new DisconnectGatewayBridge(WebEndpoint), Asked);
         // The first listing after every boot finds such endpoints.
         Assert.Empty(Notices);

@@ -14,7 +14,7 @@ public abstract class EngineTestKit : ActorTestKit
         Actors = new(Peer("mesh"), Peer("driver"), Peer("names"), Peer("gateway"));
     }
 
-    protected MeshActors Actors { get; }
+    protected MeshActors Actors { get; set; }
 
     /// <summary>Everything that the four were asked, in order, except for the view.</summary>
     protected List<object> Asked { get; } = [];
@@ -56,7 +56,7 @@ public abstract class EngineTestKit : ActorTestKit
 
     protected T[] Questions<T>() => [.. Asked.OfType<T>()];
 
-    private IActorRef Peer(string name)
+    protected IActorRef Peer(string name)
     {
         TestProbe probe = CreateTestProbe(name);
         probe.SetAutoPilot((sender, question) =>

@@ -219,7 +219,11 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     }
 
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
-        Answer($"process {containerId[0]}", () => Processes.GetValueOrDefault(containerId));
+        Answer($"process {containerId[0]}", () =>
+        {
+            _running.Add(Processes.GetValueOrDefault(containerId));
+            return Processes.GetValueOrDefault(containerId);
+        });
 
     private StartingProcess Held(string containerId, int process)
     {

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 
@@ -5,6 +6,10 @@ namespace MeshNet.Actors.Tests.Docker;
 
 public sealed class LabelsActorTests : LabelsTestKit
 {
+    public LabelsActorTests() => Actors = Actors with { JoinHooks = [Peer("containers")] };
+
+    private NameSandbox Announced => Questions<ContainerJoining>()[^1].Sandbox!;
+
     [Fact]
     public void A_starting_container_is_attached_before_the_engine_tells_its_process()
     {
@@ -20,9 +25,10 @@ public sealed class LabelsActorTests : LabelsTestKit
             [
                 new AttachLink(Demo, new(Endpoint, 0x0A320002, MacAddress.Zero), 41),
                 new ConnectGatewayBridge(Endpoint, Web, 41, []),
-                new ServeSandbox(Endpoint, Demo, "/proc/41/ns/net", false, $"/var/lib/docker/containers/{Web}/resolv.conf"),
+                new ServeSandbox(Endpoint),
             ],
-            Asked.SkipWhile(question => question is not AttachLink));
+            Asked.SkipWhile(question => question is not AttachLink).Where(one => one is not ContainerJoining));
+        Assert.Equal(new("/proc/41/ns/net", false, $"/var/lib/docker/containers/{Web}/resolv.conf"), Announced);
     }
 
     [Theory]
@@ -45,7 +51,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Starting(process: 41);
         Engine.Hold($"inspect {Web[0]}");
         Do(() => Engine.Emit(EngineEventKind.ContainerPrepared, containerId: Web));
-        Assert.Equal(new ServeSandbox(Endpoint, Demo, "/proc/41/ns/net", false), Assert.Single(Questions<ServeSandbox>()));
+        Assert.Equal(new("/proc/41/ns/net", false, null), Announced);
     }
 
     [Fact]
@@ -71,7 +77,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", 77) with { ResolverFile = "/elsewhere/resolv.conf" };
         Connect();
         Assert.Equal(77, Assert.Single(Questions<AttachLink>()).ProcessId);
-        Assert.Equal("/elsewhere/resolv.conf", Assert.Single(Questions<ServeSandbox>()).ResolverFile);
+        Assert.Equal("/elsewhere/resolv.conf", Announced.ResolverFile);
     }
 
     [Theory]
@@ -86,7 +92,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", 41) with { ResolverFile = file };
         Connect();
 
-        Assert.Equal((file, isForeign), Questions<ServeSandbox>().Select(serve => (serve.ResolverFile, serve.IsResolverFileForeign)).Last());
+        Assert.Equal((file, isForeign), (Announced.ResolverFile, Announced.IsResolverFileForeign));
     }
 
     [Fact]
@@ -149,7 +155,7 @@ public sealed class LabelsActorTests : LabelsTestKit
         Assert.Equal(77, Assert.Single(Questions<AttachLink>()).ProcessId);
         // What was asked of Docker is published by Docker.
         Assert.Equal(new PublishedPort("tcp", null, 8080, 80), Assert.Single(Assert.Single(Questions<ConnectGatewayBridge>()).Ports));
-        Assert.Equal(new ServeSandbox(Endpoint, Demo, "/run/docker/netns/77", true, null), Assert.Single(Questions<ServeSandbox>()));
+        Assert.Equal(new("/run/docker/netns/77", true, null), Announced);
         Assert.Equal("attached", Line().State);
     }
 

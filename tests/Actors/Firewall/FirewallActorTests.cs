@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;
@@ -64,7 +65,7 @@ public sealed class FirewallActorTests : ActorTestKit
 
         public string ReadLayout() => Layout ?? throw new IOException("iptables is missing");
 
-        public Task RefreshAsync() => Task.CompletedTask;
+        public Task RefreshAsync(LocalContainers containers) => Task.CompletedTask;
 
         public ImmutableArray<Problem> Check(ImmutableArray<PortRange> ingress) =>
             IsBroken ? [FirewallProblems.EgressBlocked.Raise("bridge", "bridge")] : [];

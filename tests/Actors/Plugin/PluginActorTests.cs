@@ -146,18 +146,18 @@ public sealed class PluginActorTests : PluginTestKit
     }
 
     [Fact]
-    public void Deleting_an_endpoint_ends_its_names_and_its_egress_and_waits_only_for_the_mesh()
+    public void Deleting_an_endpoint_ends_its_egress_and_waits_only_for_the_mesh()
     {
         MakeInside(new() { OwnGateway = true });
-        Answers[typeof(ReleaseSandbox)] = Answers[typeof(DisconnectGatewayBridge)] = _ => null;
+        Answers[typeof(DisconnectGatewayBridge)] = _ => null;
         Ask(new DeleteEndpoint(Endpoint));
         ExpectMsg(Acknowledged.Instance);
         RunUntilIdle();
-        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint), new ReleaseSandbox(Endpoint), new DisconnectGatewayBridge(Endpoint) }, Asked, strict: true);
+        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint), new DisconnectGatewayBridge(Endpoint) }, Asked, strict: true);
     }
 
     [Fact]
-    public void Leaving_a_network_that_is_bound_no_more_still_ends_the_names()
+    public void Leaving_a_network_that_is_bound_no_more_still_ends_the_endpoint()
     {
         MakeInside();
         Ask(new LeaveSandbox(EngineDemo, Endpoint));
@@ -165,7 +165,7 @@ public sealed class PluginActorTests : PluginTestKit
         Ask(new DeleteEndpoint(Endpoint));
         ExpectMsg(Acknowledged.Instance);
         RunUntilIdle();
-        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint), new ReleaseSandbox(Endpoint) }, Asked, strict: true);
+        Assert.Equivalent(new object[] { new DeleteEndpoint(Endpoint) }, Asked, strict: true);
     }
 
     [Fact]

@@ -36,11 +36,10 @@ public sealed class PluginJoinTests : PluginTestKit
     }
 
     [Fact]
-    public void A_join_finds_the_name_replicates_the_endpoint_makes_the_veth_and_answers_before_the_names_are_served()
+    public void A_join_finds_the_name_replicates_the_endpoint_makes_the_veth_and_answers()
     {
         MakeInside();
         Attach(containerId: Web);
-        Answers[typeof(ServeSandbox)] = _ => null;
         Ask(Join);
         Assert.Equal(new SandboxJoined("mn1", false), ExpectMsg<SandboxJoined>());
         Assert.Equal(
@@ -48,7 +47,6 @@ public sealed class PluginJoinTests : PluginTestKit
                 new JoinEndpoint(Endpoint, "web", Web),
                 new PrepareLink(Demo, new(Endpoint, 0x0A320002, MacAddress.Zero)),
                 AwaitEngineGateway.Instance,
-                new ServeSandbox(Endpoint, Demo, "/var/run/docker/netns/1", true),
             ],
             Asked);
         Assert.DoesNotContain(Engine.Calls, call => call.StartsWith("inspect", StringComparison.Ordinal));
@@ -216,7 +214,7 @@ public sealed class PluginJoinTests : PluginTestKit
     [Fact]
     public void With_our_own_gateway_docker_adds_none_and_ours_follows_when_the_process_is_there()
     {
-        MakeInside(new() { OwnGateway = true });
+        WithOwnGateway(Web);
         Attach(containerId: Web);
         Engine.Processes[Web] = 41;
         Engine.Hold("process c");
@@ -231,16 +229,25 @@ public sealed class PluginJoinTests : PluginTestKit
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_container_that_a_busy_engine_names_only_after_the_join_gets_our_gateway(bool isListedWithId)
+    public void A_container_that_is_identified_only_after_the_join_gets_our_gateway(bool isNamedByDocker)
     {
-        MakeInside(new() { OwnGateway = true });
-        Attach(containerId: isListedWithId ? Web : "");
+        FakeSandboxes host = WithOwnGateway(containerId: "");
         Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
         Engine.Processes[Web] = 41;
         Engine.Hold("network a");
         Ask(Join);
         ExpectMsg(new SandboxJoined("mn1", true));
         Assert.Empty(Questions<ConnectGatewayBridge>());
+        if (isNamedByDocker)
+        {
+            View = View.WithEndpoint(Demo, Endpoint, Web, "web");
+        }
+        else
+        {
+            host.ContainerId = Web;
+            Advance(TimeSpan.FromSeconds(1));
+        }
+
         Do(() => Engine.Release("network a"));
         ConnectGatewayBridge request = Questions<ConnectGatewayBridge>().Single();
         Assert.Equal((Endpoint, Web, 41), (request.Endpoint, request.ContainerId, request.ProcessId));
@@ -262,18 +269,19 @@ public sealed class PluginJoinTests : PluginTestKit
     [Fact]
     public void A_container_that_the_engine_never_names_gets_a_notice_instead_of_our_gateway()
     {
-        MakeInside(new() { OwnGateway = true });
+        WithOwnGateway(containerId: "");
         Engine.Refusals["network a"] = "server misbehaving";
         Sys.EventStream.Subscribe(TestActor, typeof(Notice));
         Ask(Join);
         ExpectMsg(new SandboxJoined("mn1", true));
-        Assert.Matches("^the container at 10.50.0.2.* has no egress .*server misbehaving", ExpectMsg<Notice>().Problem.Message);
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.Matches("^the container at 10.50.0.2.* has no egress .*no answer", ExpectMsg<Notice>().Problem.Message);
     }
 
     [Fact]
     public void A_running_container_that_our_gateway_refuses_gets_a_notice()
     {
-        MakeInside(new() { OwnGateway = true });
+        WithOwnGateway(Web);
         Attach(containerId: Web);
         Engine.Processes[Web] = 41;
         Answers[typeof(ConnectGatewayBridge)] = _ => new Refused("port 8080 is taken", RefusalCode.StepFailed);
@@ -281,5 +289,18 @@ public sealed class PluginJoinTests : PluginTestKit
         Ask(Join);
         ExpectMsg(new SandboxJoined("mn1", true));
         Assert.Contains("has no egress and no published ports: port 8080 is taken", ExpectMsg<Notice>().Problem.Message, StringComparison.Ordinal);
+    }
+
+    private FakeSandboxes WithOwnGateway(string containerId)
+    {
+        FakeSandboxes host = new();
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
+        Actors = Actors with { JoinHooks = [Sys.ActorOf(host.Publisher(Engine, Actors.Mesh))] };
+        MakeInside(new() { OwnGateway = true });
+        NetworkView network = View.WithEndpoint(Demo, Endpoint, containerId, "web").Networks[Demo];
+        EndpointView endpoint = network.Endpoints[Endpoint];
+        endpoint = endpoint with { Record = endpoint.Record with { Health = EndpointHealth.Joining } };
+        View = View.With(network with { Endpoints = network.Endpoints.Put(endpoint) });
+        return host;
     }
 }

@@ -6,8 +6,8 @@ namespace MeshNet.Node.Tests.Dns;
 
 public sealed class SandboxFilesTests : IDisposable
 {
-    private static readonly ServeSandbox Web = new(new(0xA1), new(0xB1), "/var/run/docker/netns/a1", EngineResolver: true);
-    private static readonly ServeSandbox Db = new(new(0xA2), new(0xB1), "/var/run/docker/netns/a2", EngineResolver: false, "/resolv.conf");
+    private static readonly EndpointSandbox Web = new(new(0xA1), new(0xB1), "/var/run/docker/netns/a1", EngineResolver: true);
+    private static readonly EndpointSandbox Db = new(new(0xA2), new(0xB1), "/var/run/docker/netns/a2", EngineResolver: false, "/resolv.conf");
 
     private readonly TemporaryDirectory _run = new();
 
@@ -20,7 +20,7 @@ public sealed class SandboxFilesTests : IDisposable
     {
         RememberedSandboxes found = new SandboxFiles(Names).Read();
 
-        Assert.Empty(found.Requests);
+        Assert.Empty(found.Sandboxes);
         Assert.Empty(found.Damaged);
     }
 
@@ -29,7 +29,7 @@ public sealed class SandboxFilesTests : IDisposable
     {
         new SandboxFiles(Names).Remember(Web with { Servers = [IPAddress.Parse("192.0.2.53"), IPAddress.IPv6Loopback], HasLocalNetworks = true });
 
-        ServeSandbox read = Assert.Single(new SandboxFiles(Names).Read().Requests);
+        EndpointSandbox read = Assert.Single(new SandboxFiles(Names).Read().Sandboxes);
         Assert.Equal(("192.0.2.53 ::1", true), (string.Join(' ', read.Servers), read.HasLocalNetworks));
     }
 
@@ -40,7 +40,7 @@ public sealed class SandboxFilesTests : IDisposable
         files.Remember(Db);
         files.Remember(Web);
 
-        Assert.Equal<ServeSandbox>([Web, Db], [.. new SandboxFiles(Names).Read().Requests]);
+        Assert.Equal<EndpointSandbox>([Web, Db], [.. new SandboxFiles(Names).Read().Sandboxes]);
         Assert.Equal(["000000000000000000000000000000a1.json", "000000000000000000000000000000a2.json"], Listing());
     }
 
@@ -51,7 +51,7 @@ public sealed class SandboxFilesTests : IDisposable
         files.Remember(Web);
         files.Remember(Web with { SandboxPath = "/var/run/docker/netns/a3" });
 
-        Assert.Equal("/var/run/docker/netns/a3", Assert.Single(files.Read().Requests).SandboxPath);
+        Assert.Equal("/var/run/docker/netns/a3", Assert.Single(files.Read().Sandboxes).SandboxPath);
     }
 
     [Fact]
@@ -63,25 +63,25 @@ public sealed class SandboxFilesTests : IDisposable
         files.Forget(Web.Endpoint);
         files.Forget(Web.Endpoint);
 
-        Assert.Empty(files.Read().Requests);
+        Assert.Empty(files.Read().Sandboxes);
         Assert.Empty(Listing());
     }
 
     [Fact]
     public void A_path_by_a_process_number_is_kept_for_this_life_and_not_for_the_next_and_takes_the_place_of_what_was()
     {
-        ServeSandbox labelled = Web with { SandboxPath = "/proc/7/ns/net" };
+        EndpointSandbox labelled = Web with { SandboxPath = "/proc/7/ns/net" };
         SandboxFiles files = new(Names);
         files.Remember(Web);
         files.Remember(labelled);
 
-        Assert.Equal(labelled, Assert.Single(files.Read().Requests));
-        Assert.Empty(new SandboxFiles(Names).Read().Requests);
+        Assert.Equal(labelled, Assert.Single(files.Read().Sandboxes));
+        Assert.Empty(new SandboxFiles(Names).Read().Sandboxes);
         files.Remember(Web);
-        Assert.Equal(Web, Assert.Single(files.Read().Requests));
+        Assert.Equal(Web, Assert.Single(files.Read().Sandboxes));
         files.Remember(labelled);
         files.Forget(Web.Endpoint);
-        Assert.Empty(files.Read().Requests);
+        Assert.Empty(files.Read().Sandboxes);
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class SandboxFilesTests : IDisposable
 
         RememberedSandboxes found = files.Read();
 
-        Assert.Equal(Web, Assert.Single(found.Requests));
+        Assert.Equal(Web, Assert.Single(found.Sandboxes));
         Assert.Contains(damaged, Assert.Single(found.Damaged), StringComparison.Ordinal);
         Assert.False(File.Exists(damaged));
     }
@@ -112,7 +112,7 @@ public sealed class SandboxFilesTests : IDisposable
         files.Remember(Web);
         File.WriteAllText(Path.Combine(Names, Web.Endpoint + ".json.new"), "{ \"Endp");
 
-        Assert.Equal(Web, Assert.Single(files.Read().Requests));
+        Assert.Equal(Web, Assert.Single(files.Read().Sandboxes));
         Assert.Single(Listing());
     }
 
@@ -126,6 +126,6 @@ public sealed class SandboxFilesTests : IDisposable
             Path.Combine(Names, $"{Db.Endpoint}.json"),
             $$"""{"Endpoint":"{{Db.Endpoint}}","Network":"{{Db.Network}}","Path":"/run/a2","EngineResolver":false,"ResolverFile":"/etc/resolv.conf"}""");
 
-        Assert.True(Assert.Single(new SandboxFiles(Names).Read().Requests).IsResolverFileForeign);
+        Assert.True(Assert.Single(new SandboxFiles(Names).Read().Sandboxes).IsResolverFileForeign);
     }
 }

@@ -6,15 +6,15 @@ namespace MeshNet.Simulation.Adapters;
 /// <summary>The run directory's record of served sandboxes: it outlives the daemon and not the boot.</summary>
 internal sealed class SandboxMemory : ISandboxMemory
 {
-    private readonly SortedDictionary<EndpointId, ServeSandbox> _requests = [];
+    private readonly SortedDictionary<EndpointId, EndpointSandbox> _sandboxes = [];
 
-    public RememberedSandboxes Read() => new([.. _requests.Values], []);
+    public RememberedSandboxes Read() => new([.. _sandboxes.Values], []);
 
-    public void Remember(ServeSandbox request) => _requests[request.Endpoint] = request;
+    public void Remember(EndpointSandbox sandbox) => _sandboxes[sandbox.Endpoint] = sandbox;
 
-    public void Forget(EndpointId endpoint) => _requests.Remove(endpoint);
+    public void Forget(EndpointId endpoint) => _sandboxes.Remove(endpoint);
 
-    public void Clear() => _requests.Clear();
+    public void Clear() => _sandboxes.Clear();
 }
 
 /// <summary>The file beside the store that remembers the last start (R9).</summary>

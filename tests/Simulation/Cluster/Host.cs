@@ -339,8 +339,8 @@ internal sealed partial class Host
             seeds.Child,
             new MeshNodeAdapters(Disk, Network,
             [
-                DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names, _sandboxes), HostSubnetsActor.Feature(Routes),
-                LocalContainersActor.Feature(Egress.Over(Engine), engine),
+                DriverActor.Feature(Kernel, engine), GatewayBridgeActor.Feature(gateway, gateway), DnsActor.Feature(Names), HostSubnetsActor.Feature(Routes),
+                LocalContainersActor.Feature(Egress.Over(Engine), _sandboxes, engine),
                 EgressActor.Feature(Egress, new(ExitFor, IsDryRun: false)),
                 DockerActor.Feature(engine, engine), IngressActor.Feature(Ingress, IngressLimits),
                 FeatureActor.Of("transit", (_, parts) => new TransitActor(Routing, parts.Mesh)),

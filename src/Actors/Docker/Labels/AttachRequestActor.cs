@@ -1,3 +1,4 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Protocol.Networks;
 
@@ -238,10 +239,23 @@ internal sealed class AttachRequestActor(
         view => new(
             view,
             [.. _created.Select(one => one.Endpoint)],
-            $"/proc/{_processId}/ns/net",
+            FindSandbox(),
             Request.Labels,
             UsesOwnGateway: true),
         then);
+
+    private NameSandbox FindSandbox()
+    {
+        string? file = ResolverFile;
+
+        // A plugin network serves DNS in the same sandbox, and identifies it by Docker's path.
+        bool hasDockerSandbox = !_container.IsBare && _details is { SandboxPath.Length: > 0 };
+        string path = hasDockerSandbox ? _details!.SandboxPath : $"/proc/{_processId}/ns/net";
+        return new(path, _container.HasEngineResolver, file)
+        {
+            IsResolverFileForeign = file is not null && !EngineDescription.IsOwnResolverFile(file, _container.Id),
+        };
+    }
 
     private bool IsInternal(NetworkId network) => _view!.Networks.TryGetValue(network, out NetworkView? known) && known.Record.Internal;
 
@@ -253,20 +267,9 @@ internal sealed class AttachRequestActor(
             return;
         }
 
-        string? file = ResolverFile;
-        bool hasDockerSandbox = !_container.IsBare && _details is { SandboxPath.Length: > 0 };
         Ask<Acknowledged>(
             mesh.Names,
-            new ServeSandbox(
-                _created[index].Endpoint,
-                _created[index].Network,
-                // A plugin network serves DNS in the same sandbox, and identifies it by this path.
-                hasDockerSandbox ? _details!.SandboxPath : $"/proc/{_processId}/ns/net",
-                _container.HasEngineResolver,
-                file)
-            {
-                IsResolverFileForeign = file is not null && !EngineDescription.IsOwnResolverFile(file, _container.Id),
-            },
+            new ServeSandbox(_created[index].Endpoint),
             _ => Serve(index + 1),
             reason =>
             {
@@ -313,7 +316,7 @@ internal sealed class AttachRequestActor(
         Inspect(() =>
         {
             // Only the inspection shows whether another file is mounted over the engine's resolv.conf.
-            Action next = ResolverFile == assumed ? Complete : () => Serve(0);
+            Action next = ResolverFile == assumed ? Complete : () => Announce(() => Serve(0));
             if (_details!.Ports.IsEmpty || !_container.IsBare)
             {
                 next();

@@ -1,0 +1,33 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Tests.Dns;
+using MeshNet.Actors.Tests.Support;
+using MeshNet.Protocol.Egress;
+
+namespace MeshNet.Actors.Tests.Docker;
+
+/// <summary>A host with one container, as the publisher of the local containers reads it.</summary>
+internal sealed class FakeSandboxes : ISandboxReader
+{
+    public static readonly ContainerLink Link = new(7, "veth7", IsIngress: false);
+
+    public FakeSandboxMemory Memory { get; } = new();
+
+    public FakeStore Store { get; } = new();
+
+    /// <summary>What the cgroup tells; null before the container has a process.</summary>
+    public string? ContainerId { get; set; }
+
+    public static ContainerJoining Joining(MeshView view, EndpointSandbox sandbox) =>
+        new(view, [sandbox.Endpoint], sandbox.Place, Labels: null, UsesOwnGateway: false);
+
+    public Props Publisher(FakeEngine engine, IActorRef mesh) =>
+        PropsFactory.Create(() => new LocalContainersActor(this, Memory, engine, Store, mesh));
+
+    public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints) =>
+        new([Link], [], HasForeignGateway: false);
+
+    public string? FindContainerId(string sandboxPath) => ContainerId;
+
+    public IDisposable? WatchLinks(Action changed) => null;
+}
