@@ -1,0 +1,110 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Egress;
+using MeshNet.Actors.MeshNode;
+using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Actors.Tests.Egress;
+
+public sealed class EgressActorTests : EngineTestKit
+{
+    private static readonly NetworkId s_demo = Mesh.Net(7);
+    private static readonly EndpointId s_endpoint = new(9);
+
+    private readonly FakeKernel _kernel = new();
+    private readonly FakeSandboxes _host = new();
+
+    [Theory]
+    [InlineData('a', true)]
+    [InlineData('b', false)]
+    public void After_a_boot_a_link_is_closed_until_its_container_is_known_to_have_no_list(char id, bool staysClosed)
+    {
+        BootLabels stored = new(_host.Store);
+        stored.Add(Mesh.EngineId('a'), Mesh.Labels((EgressList.Label, "none")));
+        stored.Save();
+        IActorRef containers = StartDaemon(containerId: "");
+        Do(() => containers.Tell(FakeSandboxes.Joining(View, new(s_endpoint, s_demo, "/netns/1", true)), TestActor));
+        Assert.Single(_kernel.Filtered);
+
+        _host.ContainerId = Mesh.EngineId(id);
+        Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(staysClosed, _kernel.Filtered.Count > 0);
+    }
+
+    [Fact]
+    public void A_previous_daemons_rules_stay_while_the_labels_are_unknown()
+    {
+        _kernel.Filtered.Add(FakeSandboxes.Link.Index);
+        Engine.Processes[Mesh.EngineId('b')] = 41;
+
+        StartDaemon(Mesh.EngineId('b'));
+        Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Single(_kernel.Filtered);
+    }
+
+    /// <summary>A name does not open the host's address, so a suggestion with that name would not work.</summary>
+    [Theory]
+    [InlineData("203.0.113.1", "")]
+    [InlineData("203.0.113.2", "shop.example")]
+    public void A_connection_to_the_hosts_own_address_is_recorded_without_its_name(string address, string name)
+    {
+        IPAddress to = IPAddress.Parse(address);
+        LocalContainer web = new("c", "web", [], []) { Labels = new(null, true), Links = _host.FindLinks("", []) };
+        EgressRecorder recorder = new(_kernel, Sys.Scheduler);
+        recorder.Follow(new([web]));
+        recorder.Note(web, new("shop.example", [to]));
+        _kernel.Counts = [new(ConnectionOutcome.Allowed, to, "tcp/80", 1, default) { LinkIndex = 7 }];
+
+        EgressSite site = EgressSite.Empty.WithAdvertised(IPAddress.Parse("203.0.113.1"));
+        ConnectionRecord record = Assert.Single(recorder.Take(View, site));
+
+        Assert.Equal(("web", name), (record.Owner.Name, string.Concat(record.Names)));
+    }
+
+    private IActorRef StartDaemon(string containerId)
+    {
+        View = Mesh.Empty.With(Mesh.Network(s_demo, "demo")).WithEndpoint(s_demo, s_endpoint, containerId, "web");
+        MeshNodeParts parts = new(Actors.Mesh, ActorRefs.Nobody, ActorRefs.Nobody, RepairCounters.Of(Sys));
+        IActorRef containers = Sys.ActorOf(_host.Publisher(Engine, Actors.Mesh));
+        Sys.ActorOf(PropsFactory.Create(() => new EgressActor(_kernel, new(EgressList.None, IsDryRun: false), parts)));
+        RunUntilIdle();
+        return containers;
+    }
+
+    private sealed class FakeKernel : IEgressKernel
+    {
+        public HashSet<int> Filtered { get; } = [];
+
+        public ImmutableArray<EgressCount> Counts { get; set; } = [];
+
+        public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => ([.. Filtered], false);
+
+        public EgressSite ReadSite() => EgressSite.Empty;
+
+        public ImmutableArray<string> FindSavedRulesets() => [];
+
+        public ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched) =>
+            Counts;
+
+        public void Learn(int link, DnsLookup lookup) => throw new NotSupportedException("no test resolves a name");
+
+        public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => [];
+
+        public KernelResult Reconcile(EgressPlan plan)
+        {
+            Filtered.UnionWith(plan.Filtered.Select(one => one.Link.Index));
+            Filtered.ExceptWith(plan.Open.Select(link => link.Index));
+            return new();
+        }
+
+        public KernelResult Remove()
+        {
+            Filtered.Clear();
+            return new();
+        }
+    }
+}
