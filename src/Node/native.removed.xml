@@ -11,9 +11,7 @@
   <assembly fullname="Docker.DotNet">
     <type fullname="Docker.DotNet.DockerExtendedJsonSerializerContext">
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AppArmorOpts> Create_AppArmorOpts(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AttestationProperties> Create_AttestationProperties(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AuthConfig> Create_AuthConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.BuildIdentity> Create_BuildIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ConfigReferenceFileTarget> Create_ConfigReferenceFileTarget(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ConfigReferenceRuntimeTarget> Create_ConfigReferenceRuntimeTarget(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ContainerFileSystemChangeResponse> Create_ContainerFileSystemChangeResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -30,9 +28,7 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.FileSystemChangeKind> Create_FileSystemChangeKind(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.GlobalJob> Create_GlobalJob(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.GlobalService> Create_GlobalService(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.BuildIdentity>> Create_IListBuildIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.EndpointVirtualIP>> Create_IListEndpointVirtualIP(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.ManifestSummary>> Create_IListManifestSummary(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NetworkAttachment>> Create_IListNetworkAttachment(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NetworkAttachmentConfig>> Create_IListNetworkAttachmentConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NodeCSIInfo>> Create_IListNodeCSIInfo(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -43,29 +39,21 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PluginMount>> Create_IListPluginMount(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PluginPrivilege>> Create_IListPluginPrivilege(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PortConfig>> Create_IListPortConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PullIdentity>> Create_IListPullIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.RuntimePrivilege>> Create_IListRuntimePrivilege(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SecretReference>> Create_IListSecretReference(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SignatureIdentity>> Create_IListSignatureIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SignatureTimestamp>> Create_IListSignatureTimestamp(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmConfigReference>> Create_IListSwarmConfigReference(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmIPAMConfig>> Create_IListSwarmIPAMConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmPlatform>> Create_IListSwarmPlatform(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.VolumeAttachment>> Create_IListVolumeAttachment(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.IPAMOptions> Create_IPAMOptions(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Identity> Create_Identity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageHistoryResponse> Create_ImageHistoryResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageHistoryResponse[]> Create_ImageHistoryResponseArray(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageProperties> Create_ImageProperties(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagePropertiesSize> Create_ImagePropertiesSize(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageSearchResponse> Create_ImageSearchResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageSearchResponse[]> Create_ImageSearchResponseArray(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagesListResponse> Create_ImagesListResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagesListResponse[]> Create_ImagesListResponseArray(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.JobStatus> Create_JobStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManagerStatus> Create_ManagerStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManifestSummary> Create_ManifestSummary(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManifestSummarySize> Create_ManifestSummarySize(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkAttachment> Create_NetworkAttachment(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkAttachmentConfig> Create_NetworkAttachmentConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkAttachmentSpec> Create_NetworkAttachmentSpec(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -98,7 +86,6 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PortConfig> Create_PortConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PortStatus> Create_PortStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Privileges> Create_Privileges(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PullIdentity> Create_PullIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ReplicatedJob> Create_ReplicatedJob(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ReplicatedService> Create_ReplicatedService(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ResourceRequirements> Create_ResourceRequirements(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -112,9 +99,6 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceMode> Create_ServiceMode(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceSpec> Create_ServiceSpec(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceStatus> Create_ServiceStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignatureIdentity> Create_SignatureIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignatureTimestamp> Create_SignatureTimestamp(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignerIdentity> Create_SignerIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SpreadOver> Create_SpreadOver(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SwarmConfig> Create_SwarmConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SwarmConfig[]> Create_SwarmConfigArray(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -143,13 +127,11 @@
     <type fullname="Docker.DotNet.Models.DockerModelsJsonSerializerContext">
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Annotations> Create_Annotations(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AppArmorOpts> Create_AppArmorOpts(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AttestationProperties> Create_AttestationProperties(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AuthConfig> Create_AuthConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.AuthResponse> Create_AuthResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.BlkioStatEntry> Create_BlkioStatEntry(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.BlkioStats> Create_BlkioStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.BuildDiskUsage> Create_BuildDiskUsage(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.BuildIdentity> Create_BuildIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.CPUStats> Create_CPUStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.CPUUsage> Create_CPUUsage(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.CacheRecord> Create_CacheRecord(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -180,7 +162,6 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.CredentialSpec> Create_CredentialSpec(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.DNSConfig> Create_DNSConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.DistributionInspectResponse> Create_DistributionInspectResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.DockerOCIImageConfig> Create_DockerOCIImageConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.DockerOCIImageConfigExt> Create_DockerOCIImageConfigExt(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Endpoint> Create_Endpoint(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.EndpointSpec> Create_EndpointSpec(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -193,12 +174,10 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IDictionary`2&lt;System.String,Docker.DotNet.Models.AuthConfig>> Create_IDictionaryStringAuthConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IDictionary`2&lt;System.String,Docker.DotNet.Models.NetworkStats>> Create_IDictionaryStringNetworkStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.BlkioStatEntry>> Create_IListBlkioStatEntry(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.BuildIdentity>> Create_IListBuildIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.CacheRecord>> Create_IListCacheRecord(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.EndpointVirtualIP>> Create_IListEndpointVirtualIP(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.ImageDeleteResponse>> Create_IListImageDeleteResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.ImagesListResponse>> Create_IListImagesListResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.ManifestSummary>> Create_IListManifestSummary(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NetworkAttachment>> Create_IListNetworkAttachment(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NetworkAttachmentConfig>> Create_IListNetworkAttachmentConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.NodeCSIInfo>> Create_IListNodeCSIInfo(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -210,11 +189,8 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PluginPrivilege>> Create_IListPluginPrivilege(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PortConfig>> Create_IListPortConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PublishStatus>> Create_IListPublishStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.PullIdentity>> Create_IListPullIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.RuntimePrivilege>> Create_IListRuntimePrivilege(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SecretReference>> Create_IListSecretReference(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SignatureIdentity>> Create_IListSignatureIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SignatureTimestamp>> Create_IListSignatureTimestamp(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmConfigReference>> Create_IListSwarmConfigReference(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmIPAMConfig>> Create_IListSwarmIPAMConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.SwarmPlatform>> Create_IListSwarmPlatform(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -224,16 +200,12 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.VolumeSecret>> Create_IListVolumeSecret(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;System.Collections.Generic.IList`1&lt;Docker.DotNet.Models.VolumeTopology>> Create_IListVolumeTopology(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.IPAMOptions> Create_IPAMOptions(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Identity> Create_Identity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageBuildParameters> Create_ImageBuildParameters(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageBuildResult> Create_ImageBuildResult(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageConfig> Create_ImageConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageDeleteResponse> Create_ImageDeleteResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageDiskUsage> Create_ImageDiskUsage(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageHistoryResponse> Create_ImageHistoryResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageInspectResponse> Create_ImageInspectResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageProperties> Create_ImageProperties(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagePropertiesSize> Create_ImagePropertiesSize(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagePushParameters> Create_ImagePushParameters(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImageSearchResponse> Create_ImageSearchResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ImagesCreateParameters> Create_ImagesCreateParameters(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -246,11 +218,8 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.JobStatus> Create_JobStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.JoinTokens> Create_JoinTokens(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManagerStatus> Create_ManagerStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManifestSummary> Create_ManifestSummary(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ManifestSummarySize> Create_ManifestSummarySize(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.MemoryStats> Create_MemoryStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Meta> Create_Meta(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Metadata> Create_Metadata(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Network> Create_Network(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkAttachment> Create_NetworkAttachment(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.NetworkAttachmentConfig> Create_NetworkAttachmentConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -290,12 +259,10 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PortStatus> Create_PortStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Privileges> Create_Privileges(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PublishStatus> Create_PublishStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.PullIdentity> Create_PullIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ReplicatedJob> Create_ReplicatedJob(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ReplicatedService> Create_ReplicatedService(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ResourceRequirements> Create_ResourceRequirements(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Resources> Create_Resources(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.RootFS> Create_RootFS(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.Runtime> Create_Runtime(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.RuntimePrivilege> Create_RuntimePrivilege(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SELinuxContext> Create_SELinuxContext(System.Text.Json.JsonSerializerOptions)" body="remove" />
@@ -311,9 +278,6 @@
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceStatus> Create_ServiceStatus(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceUpdateParameters> Create_ServiceUpdateParameters(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.ServiceUpdateResponse> Create_ServiceUpdateResponse(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignatureIdentity> Create_SignatureIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignatureTimestamp> Create_SignatureTimestamp(System.Text.Json.JsonSerializerOptions)" body="remove" />
-      <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SignerIdentity> Create_SignerIdentity(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SpreadOver> Create_SpreadOver(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.StorageStats> Create_StorageStats(System.Text.Json.JsonSerializerOptions)" body="remove" />
       <method signature="System.Text.Json.Serialization.Metadata.JsonTypeInfo`1&lt;Docker.DotNet.Models.SwarmConfig> Create_SwarmConfig(System.Text.Json.JsonSerializerOptions)" body="remove" />

@@ -78,6 +78,8 @@ public sealed record EngineContainerDetails(
     /// <summary>As in <see cref="EngineContainer.NetworkMode"/>.</summary>
     public string NetworkMode { get; init; } = "";
 
+    public string ImageId { get; init; } = "";
+
     public string Hostname { get; init; } = "";
 
     public string Domainname { get; init; } = "";

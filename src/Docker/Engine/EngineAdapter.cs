@@ -42,6 +42,13 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
         Find(async () => EngineRecords.From(NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken))));
 
+    public Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
+        string id, CancellationToken cancellationToken) => Find(async () =>
+    {
+        ImageInspectResponse image = NotNull(await engine.Images.InspectImageAsync(Segment(id), cancellationToken));
+        return EngineRecords.Sorted(image.Config?.Labels);
+    });
+
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
 

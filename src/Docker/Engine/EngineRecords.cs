@@ -96,6 +96,7 @@ internal static class EngineRecords
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
             Runtime = details.HostConfig?.Runtime ?? "",
             NetworkMode = details.HostConfig?.NetworkMode ?? "",
+            ImageId = details.Image ?? "",
             Hostname = details.Config?.Hostname ?? "",
             Domainname = details.Config?.Domainname ?? "",
             VariableNames = [.. Present(details.Config?.Env).Select(variable => variable.Split('=')[0])],
@@ -282,7 +283,7 @@ internal static class EngineRecords
     /// <summary>Some engine versions print an address with its prefix length where others do not.</summary>
     private static string WithoutPrefix(string? address) => (address ?? "").Split('/')[0];
 
-    private static ImmutableSortedDictionary<string, string> Sorted(IDictionary<string, string>? values) =>
+    public static ImmutableSortedDictionary<string, string> Sorted(IDictionary<string, string>? values) =>
         (values ?? ImmutableDictionary<string, string>.Empty)
             .Where(entry => entry.Value is not null).ToImmutableSortedDictionary(StringComparer.Ordinal);
 }

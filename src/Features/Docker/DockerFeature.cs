@@ -26,7 +26,8 @@ public static class DockerFeature
             "Labels",
             [
                 LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
-                LabelProblems.OpenToAll, LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
+                LabelProblems.OpenToAll, LabelProblems.FromImage, LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
+                LabelProblems.ImageUnread,
             ]),
         new ProblemFeature(
             "Containers",

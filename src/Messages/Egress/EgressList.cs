@@ -62,11 +62,36 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
         return new([.. common.OfType<EgressRule>().Distinct().Take(RulesMax)]) { Error = Error ?? other.Error };
     }
 
+    /// <summary>Whether one of the other list's rules covers each of these, and none has another exit for it.</summary>
+    public bool IsWithin(EgressList other) => Rules.All(rule =>
+    {
+        // A name has no exit host, so it intersects only rules without one.
+        EgressRule local = rule with { Exits = "" };
+        foreach (EgressRule limit in other.Rules.Except(Rules.TakeWhile(earlier => earlier != rule)))
+        {
+            EgressRule? common = local.Intersect(limit with { Exits = "" });
+            if (common is not null && limit.Exits != rule.Exits)
+            {
+                return false;
+            }
+
+            if (common == local || (common == local with { IsInternet = true } && IsPublic(rule.Subnet)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    });
+
     public override string ToString() => Rules.IsEmpty ? "none" : string.Join(", ", Rules);
 
     /// <summary>Of two rules for the same traffic, the one with an exit host wins.</summary>
     private static (int, bool, int, bool) Breadth(EgressRule rule) =>
         (-(rule.Subnet?.PrefixLength ?? 0), !rule.IsInternet, rule.Ports?.Count ?? int.MaxValue, rule.Exits == "");
+
+    private static bool IsPublic(IPNetwork? subnet) => subnet is { } some
+        && !EgressRule.NotPublic.Any(range => some.Contains(range.BaseAddress) || range.Contains(some.BaseAddress));
 
     private static bool IsIpv6(IPNetwork? subnet) => subnet?.BaseAddress.GetAddressBytes().Length > sizeof(uint);
 

@@ -239,6 +239,26 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     }
 
     [LongFact]
+    public async Task An_images_label_that_loosens_a_network_is_a_problem_and_the_operators_is_not()
+    {
+        const string Findings = "echo found $(meshnet status | grep -o 'container .* from its image' | sort).";
+        await Nat.CreateNetwork(Home, "strict", "-o", "egress=none", "-o", "icc=false");
+        Afterwards(() => Shell(Home, "docker rm -f base chosen inherited; docker rmi loose"));
+        await Shell(Home, """
+            docker create --name base lab sleep 1000
+            docker commit -c 'LABEL meshnet.egress=internet meshnet.allow=80' base loose
+            docker run -d --name chosen --network strict -l meshnet.egress=internet, -l meshnet.allow=81 loose
+            docker run -d --name inherited --network strict loose
+            """);
+
+        await Shows(Home, Findings, "found container inherited has the label meshnet.allow from its image "
+            + "container inherited has the label meshnet.egress from its image.");
+        await Shell(Home, $"docker exec chosen {Whoami}");
+        await Shell(Home, "docker network disconnect strict inherited");
+        await Shows(Home, Findings, "found .");
+    }
+
+    [LongFact]
     public async Task A_dry_run_lists_what_it_would_refuse()
     {
         await Serve(Edge, "trial", "--network", NatLab.Network, "-l", "meshnet.egress=none");

@@ -3,6 +3,18 @@ namespace MeshNet.Protocol.Tests.Egress;
 public sealed class EgressListTests
 {
     [Theory]
+    [InlineData("none", "none", true)]
+    [InlineData("a.example:443, 203.0.113.0/24", "internet", true)]
+    [InlineData("internet, internet@edge tcp/25", "internet, internet@edge tcp/25", true)]
+    [InlineData("internet", "internet, internet@edge tcp/25", false)]
+    [InlineData("a.example", "internet@edge", false)]
+    [InlineData("internet", "internet tcp/443", false)]
+    [InlineData("0.0.0.0/0", "internet", false)]
+    [InlineData("*.a.example", "b.a.example", false)]
+    public void A_list_is_within_another_if_it_adds_nothing_and_keeps_the_exits(string one, string other, bool holds) =>
+        Assert.Equal(holds, EgressList.Parse(one).IsWithin(EgressList.Parse(other)));
+
+    [Theory]
     [InlineData("", "none")]
     [InlineData(" None ", "none")]
     [InlineData("'Internet'", "internet")]

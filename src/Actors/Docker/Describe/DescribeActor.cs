@@ -71,6 +71,8 @@ internal sealed class DescribeActor : WorkQueueActor
             StartSteps();
         });
         Receive<Inspected>(OnInspected);
+        Receive<ImageChecked>(done => _findings.PutFromImage(done.Id, _inventory.IsRunning(done.Id) ? done.Found : []));
+        Receive<Notice>(notice => Notify(notice.Problem));
         Receive<NotInspected>(OnNotInspected);
         Receive<NetworkInspected>(inspected => Array.ForEach(inspected.Found, _inventory.Learn));
         Receive<Acknowledged>(_ => { });
@@ -126,6 +128,7 @@ internal sealed class DescribeActor : WorkQueueActor
                 EvaluateSignal(happened.ContainerId, happened.Signal);
                 break;
             case EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && _runtimes.Forget(happened.ContainerId):
+            case EngineEventKind.NetworkDisconnected when _findings.Ids.Contains(happened.ContainerId):
                 Want(happened.ContainerId);
                 break;
             case EngineEventKind.ContainerDied:
@@ -325,6 +328,7 @@ internal sealed class DescribeActor : WorkQueueActor
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
         _findings.Put(details, labels, IsOnMesh(details), stackOwner);
+        CheckImage(details);
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
@@ -342,6 +346,37 @@ internal sealed class DescribeActor : WorkQueueActor
         {
             Notify(ContainerProblems.NamesOmitted.Raise(EndpointRecord.ShortId(details.Id), (container: EndpointRecord.ShortId(details.Id), reason: excess)));
         }
+    }
+
+    /// <summary>Docker merges an image's labels into the container's, so only the image shows whose they are.</summary>
+    private void CheckImage(EngineContainerDetails container)
+    {
+        string name = container.Name;
+        IEnumerable<EndpointId> attached =
+            LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [];
+        (string Label, string Network)[] loose =
+        [
+            .. from network in _view!.Networks.Values
+               where container.Endpoints.Any(one => _view.Bindings.GetValueOrDefault(one.NetworkId) == network.Id)
+                   || attached.Any(network.Endpoints.ContainsKey)
+               from label in LabelChecks.Loosening(container.Labels, network.Record)
+               select (label, network.Record.Name),
+        ];
+        if (loose.Length == 0 || container.ImageId.Length == 0)
+        {
+            _findings.PutFromImage(container.Id, []);
+            return;
+        }
+
+        Await(
+            _engine.ReadImageLabelsAsync(container.ImageId, CancellationToken.None),
+            labels => new ImageChecked(container.Id,
+            [
+                .. from one in loose.DistinctBy(one => one.Label)
+                   where labels?.GetValueOrDefault(one.Label) == container.Labels[one.Label]
+                   select LabelProblems.FromImage.Raise($"{name} {one.Label}", (name, one.Label, one.Network)),
+            ]),
+            failure => new Notice(LabelProblems.ImageUnread.Raise(name, (name, failure.Message))));
     }
 
     private bool IsOnMesh(EngineContainerDetails container) =>
@@ -388,6 +423,8 @@ internal sealed class DescribeActor : WorkQueueActor
         _ => new SignalEvaluated(id, IsEnd: false));
 
     private sealed record Inspected(string Id, EngineContainerDetails? Details);
+
+    private sealed record ImageChecked(string Id, Problem[] Found);
 
     private sealed record NotInspected(string Id, string Reason);
 

@@ -17,19 +17,16 @@ internal sealed class LabelFindings(ProblemReporter problems)
         string name = container.Name;
         Problem?[] found =
         [
+            .. _open.GetValueOrDefault(container.Id, []).Where(IsFromImage),
             .. LabelChecks.Of(container, isOnMesh, stackOwner),
             labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
             labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
         ];
-        if (found.OfType<Problem>().ToArray() is not [_, ..] open)
-        {
-            Forget(container.Id);
-            return;
-        }
-
-        _open[container.Id] = open;
-        Report();
+        Set(container.Id, [.. found.OfType<Problem>()]);
     }
+
+    public void PutFromImage(string containerId, Problem[] found) =>
+        Set(containerId, [.. _open.GetValueOrDefault(containerId, []).Where(one => !IsFromImage(one)), .. found]);
 
     /// <summary>The containers that have a problem.</summary>
     public IEnumerable<string> Ids => _open.Keys;
@@ -49,6 +46,20 @@ internal sealed class LabelFindings(ProblemReporter problems)
     }
 
     private static string Summary(ImmutableArray<string> keys) => Printable.Of(keys[0]) + (keys.Length > 1 ? $" and {keys.Length - 1} more" : "");
+
+    private static bool IsFromImage(Problem problem) => problem.Type == LabelProblems.FromImage;
+
+    private void Set(string containerId, Problem[] open)
+    {
+        if (open.Length == 0)
+        {
+            Forget(containerId);
+            return;
+        }
+
+        _open[containerId] = open;
+        Report();
+    }
 
     private void Report() => problems.Report(_open.Values.SelectMany(open => open));
 }

@@ -23,6 +23,21 @@ public static class LabelChecks
             : $"give its containers the label {meant}"
         select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, place));
 
+    /// <summary>The labels that allow what the network's options forbid, or avoid its exit host.</summary>
+    public static IEnumerable<string> Loosening(ImmutableSortedDictionary<string, string> labels, NetworkRecord network)
+    {
+        if (EgressContainer.ListOf(network) is { } limit && AccessLabels.Of(labels).Egress?.IsWithin(limit) == false)
+        {
+            yield return EgressList.Label;
+        }
+
+        string allow = labels.GetValueOrDefault(EngineNames.AllowLabel, "");
+        if (!network.DriverOptions.Icc && !AllowLabel.Read(allow).Rules.IsEmpty)
+        {
+            yield return EngineNames.AllowLabel;
+        }
+    }
+
     private static bool IsAboutAccess(string? label) =>
         label is EgressList.Label or EngineNames.AllowLabel or EngineNames.IngressLabel or WatchLabel.Name;
 

@@ -43,6 +43,18 @@ public static class LabelProblems
         "container {container}: the label meshnet.allow opens {port} to everybody, because a comma begins a new rule",
         Remedy.Steps("replace that comma with a blank, or write 'from:* {port}' if you mean everybody"));
 
+    public static readonly ProblemType<(string container, string label, string network)> FromImage = new(
+        "image-label-loosens-network",
+        Severity.Warning,
+        "container {container} has the label {label} from its image, and it allows more than network {network} does",
+        Remedy.Steps("create it again with its own label {label}; to accept the image's value, add a comma to it"));
+
+    public static readonly ProblemType<(string container, string reason)> ImageUnread = new(
+        "image-not-inspected",
+        Severity.Notice,
+        "a label of container {container} allows more than its network does, and may come from its image: {reason}",
+        Remedy.Steps("read the image's labels with 'docker image inspect'"));
+
     public static readonly ProblemType<string> IngressWithoutNetwork = new(
         "label-ingress-without-network",
         Severity.Warning,
