@@ -13,6 +13,9 @@ public sealed record PolicyRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LetsOut { get; init; }
 
+    /// <summary>The label has an invalid entry, so it allows less than was meant. A problem names the entry.</summary>
+    public bool Invalid { get; init; }
+
     /// <summary>The container has ended or lost its rules, and the row has only its refusals.</summary>
     public bool Ended { get; init; }
 

@@ -1,4 +1,5 @@
 using MeshNet.Contracts;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Cli.Policy;
@@ -6,14 +7,21 @@ namespace MeshNet.Cli.Policy;
 /// <summary>Derives the labels that permit the recorded connections of watched services.</summary>
 public static class LabelSuggestion
 {
+    /// <summary>Stands for the containers whose names will not come again.</summary>
+    public const string Unnamed = "unnamed containers";
+
     /// <summary>Services of one name on different networks belong to different applications.</summary>
     public static SuggestedLabels[] Of(IEnumerable<ContainerAccess> containers) =>
     [
         .. containers.Where(one => one.Watched)
+            .Select(one => one with { Service = Lasting(one.Service) })
             .GroupBy(one => (one.Service, one.Networks))
             .Select(same => OfService([.. same]))
             .OrderBy(one => $"{one.Service} {one.Networks}", StringComparer.Ordinal),
     ];
+
+    private static string Lasting(string name) =>
+        DockerNames.IsRandom(name) || ComposeNames.IsOneOff(name) ? Unnamed : name;
 
     private static SuggestedLabels OfService(ContainerAccess[] replicas)
     {
@@ -45,7 +53,7 @@ public static class LabelSuggestion
     /// <summary>An alias can be any text. One with a comma or a blank would add rules of its own.</summary>
     private static IEnumerable<string> SendersOf(ConnectionRow row) =>
         from name in row.Names
-        where name.Length > 0 && !name.Any(one => one == ',' || char.IsWhiteSpace(one))
+        where name.Length > 0 && Lasting(name) == name && !name.Any(one => one == ',' || char.IsWhiteSpace(one))
         select $"from:{name}";
 
     /// <summary>A name can neither open a private address nor have an exit host, so those keep their form.</summary>
@@ -99,8 +107,8 @@ public static class LabelSuggestion
 
     private static string? List(string title, IEnumerable<ConnectionRow> rows)
     {
-        IEnumerable<string> texts =
-            rows.Select(row => $"{row.What} {(row.Inbound ? "from" : "to")} {row.Names.FirstOrDefault(row.Peer)}");
+        IEnumerable<string> texts = rows.Select(
+            row => $"{row.What} {(row.Inbound ? "from" : "to")} {Lasting(row.Names.FirstOrDefault(row.Peer))}");
         return texts.Distinct().ToArray() is [_, ..] some ? $"{title}: {Printable.List(some)}" : null;
     }
 }

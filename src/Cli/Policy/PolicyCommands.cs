@@ -102,7 +102,7 @@ public static class PolicyCommands
         {
             row.IsExit ? "(exit host)" : row.Network,
             row.IsExit ? $"any on {row.Container}" : row.Container,
-            RulesOf(row),
+            row.Invalid ? $"{RulesOf(row)} (invalid label: see 'meshnet status')" : RulesOf(row),
             string.Join(", ", row.Refused.Select(Describe)),
         }));
 

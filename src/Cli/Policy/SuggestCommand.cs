@@ -56,15 +56,17 @@ public static class SuggestCommand
             output.WriteLine("services:");
             foreach (SuggestedLabels service in document)
             {
-                output.WriteLine($"  {Quote(service.Service)}:  # on {service.Networks}");
+                // No Compose file has such a service.
+                string margin = service.Service == LabelSuggestion.Unnamed ? "# " : "  ";
+                output.WriteLine($"{margin}{Quote(service.Service)}:  # on {service.Networks}");
                 foreach (string note in service.Notes)
                 {
-                    output.WriteLine($"    # {note}");
+                    output.WriteLine($"{margin}  # {note}");
                 }
 
-                output.WriteLine("    labels:");
-                output.WriteLine($"      meshnet.allow: {Quote(service.Allow)}");
-                output.WriteLine($"      {EgressList.Label}: {Quote(service.Egress)}");
+                output.WriteLine($"{margin}  labels:");
+                output.WriteLine($"{margin}    meshnet.allow: {Quote(service.Allow)}");
+                output.WriteLine($"{margin}    {EgressList.Label}: {Quote(service.Egress)}");
             }
         }
     }

@@ -34,6 +34,6 @@ internal sealed class MeshPolicy(IMeshAccess mesh) : IMeshPolicy
         RecordedConnections history = await mesh
             .AskAsync<ConnectionsActor, RecordedConnections>(Actor, question, cancellation)
             .ConfigureAwait(false);
-        return new(view, egress, history);
+        return new(view, egress, history) { Problems = mesh.Problems };
     }
 }

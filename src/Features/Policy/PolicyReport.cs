@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
@@ -15,6 +16,9 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
     /// Refused egress destinations of a container in <c>policy ls</c> and the metrics
     /// </limit>
     public const int RefusalsMax = 50;
+
+    /// <summary>This host's problems. Records keep only the valid rules of a label.</summary>
+    public ImmutableArray<Problem> Problems { get; init; } = [];
 
     /// <param name="served">The destinations for which this host is an exit host.</param>
     public PolicyRow[] Rows(EgressList served) => [.. InboundRows(), .. OutboundRows(), .. ExitRows(served)];
@@ -94,6 +98,8 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         select Row(network.Record.Name, endpoint.Title) with
         {
             LetsIn = [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
+            Invalid = Problems.Any(one =>
+                one.Type == LabelProblems.EntryIgnored && one.Subject == $"{endpoint.Name} {EngineNames.AllowLabel}"),
         };
 
     private IEnumerable<PolicyRow> InboundRows()
@@ -114,7 +120,11 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         IEnumerable<PolicyRow> ended =
             refused.Select(same => Row(same.First().Owner.Networks, same.Key) with { LetsOut = "", Ended = true });
         return egress.Containers.OrderBy(one => one.Name, StringComparer.Ordinal)
-            .Select(one => Row(one.Network, one.Name) with { LetsOut = $"{one.List}" })
+            .Select(one => Row(one.Network, one.Name) with
+            {
+                LetsOut = $"{one.List}",
+                Invalid = one.List.Error is not null,
+            })
             .UnionBy(ended, row => row.Container)
             .Select(row => row with { Refused = Outward(refused[row.Container]) });
     }

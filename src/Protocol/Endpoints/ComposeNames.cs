@@ -21,5 +21,9 @@ public static class ComposeNames
         && WithoutNumber(name) is var stem
         && stem.SequenceEqual($"{project.TrimStart('-', '_')}{stem[^1]}{service}{stem[^1]}");
 
+    /// <summary>The name of a job of <c>compose run</c>, such as <c>shop-web-run-0123456789ab</c>.</summary>
+    public static bool IsOneOff(string name) =>
+        name.Split('-', '_') is [_, _, .., "run", { Length: 12 } id] && id.All(char.IsAsciiHexDigitLower);
+
     private static ReadOnlySpan<char> WithoutNumber(string name) => name.AsSpan().TrimEnd(Digits);
 }

@@ -223,6 +223,10 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Serve(Edge, "lost", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Office].Name}");
         await IsRefused(Edge, "typo", Outside);
         await IsRefused(Edge, "lost", Outside);
+        await Serve(Edge, "half", "--network", NatLab.Network, "-l", "meshnet.allow=tcp/80, form:web");
+        await Shows(Edge, "meshnet policy ls | grep half", "tcp/80 (invalid label");
+        await Shows(Edge, "meshnet policy ls | grep typo", "none (invalid label");
+        await Shell(Edge, "meshnet policy ls | grep lost | grep -v invalid");
 
         await Shell(Edge, "docker network connect bridge typo");
 

@@ -55,6 +55,33 @@ public sealed class LabelSuggestionTests
             """, $"{output}");
     }
 
+    [Fact]
+    public void Names_that_docker_made_up_become_neither_rules_nor_services()
+    {
+        using StringWriter output = new();
+
+        SuggestCommand.Print(output, LabelSuggestion.Of(
+        [
+            Web(From("zen_wu", "tcp/80"), From("shop-job-run-0123456789ab", "tcp/80"), From("my_proxy", "tcp/80")),
+            Web(To("203.0.113.1", "tcp/1", "a.example")) with { Service = "zen_wu" },
+            Web(To("203.0.113.1", "tcp/2", "a.example")) with { Service = "bold_bell" },
+        ]));
+
+        Assert.Equal("""
+            services:
+            # 'unnamed containers':  # on shop
+            #   labels:
+            #     meshnet.allow: ''
+            #     meshnet.egress: 'a.example tcp/1-2'
+              'web':  # on shop
+                # left out, as no rule names the sender: tcp/80 from unnamed containers
+                labels:
+                  meshnet.allow: 'from:my_proxy tcp/80'
+                  meshnet.egress: 'none'
+
+            """, $"{output}");
+    }
+
     private static ContainerAccess Web(params ImmutableArray<ConnectionRow> rows) =>
         new("host", "web-1", "web", "shop", Watched: true, rows);
 
