@@ -53,6 +53,13 @@ public sealed record PolicyAnswer(string Network, string From, string To, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Address { get; init; }
 
+    /// <summary>The exit host or edge from which the connection leaves.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Exit { get; init; }
+
+    /// <summary>That exit does not answer the container's host.</summary>
+    public bool ExitUnreachable { get; init; }
+
     /// <summary>Why the connection does not pass the container's egress list at all.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Bypass { get; init; }

@@ -77,6 +77,13 @@ internal sealed class EdgeTrace : IFeatureTrace
             : TraceRun.Report(ends, [.. steps, arrival], [], null);
     }
 
+    /// <returns>Null if the host's tunnel works, or it reports no such edge.</returns>
+    public static async Task<Problem?> FindFaultAsync(ITraceHosts hosts, TraceEnd at, string edge)
+    {
+        (EdgeRow? tunnel, string error) = await AskAsync(hosts, at, "edges", edge).ConfigureAwait(false);
+        return tunnel is null ? null : FaultOf(at with { Name = edge }, tunnel, error);
+    }
+
     private static Problem? FaultOf(TraceEnd edge, EdgeRow? tunnel, string error) => tunnel switch
     {
         null => TraceProblems.HostSilent.Raise(edge.Node, ("", edge.Node, error)),

@@ -84,7 +84,9 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         (bool isAllowed, string reason) = isInternal
             ? (false, "its networks in the mesh are internal")
             : container?.Explain(address, wanted, status.Site, name) ?? (true, "it has no egress list");
-        bool isUnlisted = container is not null && container.FindRoute(address, wanted, status.Site) is null;
+        EgressRoute? route = container?.FindRoute(address, wanted, status.Site);
+        ExitHost? exit = isAllowed && container is { IsBypassed: false } ? route?.Exit : null;
+        bool isUnlisted = container is not null && route is null;
         bool isDryRun = status.IsDryRun && isUnlisted && !isInternal;
         string note = isDryRun ? " (its host is in a dry run, so the connection passes for now)" : "";
         if (container is { IsBypassed: false, Bypass: { } bypass })
@@ -96,6 +98,8 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         return new(networks[0].Name, endpoint.Title, name ?? $"{address}", place, isAllowed, reason + note)
         {
             DryRun = isDryRun,
+            Exit = exit?.Name,
+            ExitUnreachable = exit is { IsDead: true },
             Address = name is null ? null : $"{address}",
             Bypass = container is { IsBypassed: true } ? container.Bypass : null,
         };

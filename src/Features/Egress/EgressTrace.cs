@@ -1,6 +1,7 @@
 using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Features.Edges;
 using MeshNet.Features.Ingress;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Ingress;
@@ -90,6 +91,18 @@ internal sealed class EgressTrace : IFeatureTrace
 
         (TraceConnection? attempt, string silence) =
             await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port).ConfigureAwait(false);
+        if (attempt?.Error is { } failure && answer.Exit is { } exit)
+        {
+            Problem? broken = await EdgeTrace.FindFaultAsync(hosts, from, exit).ConfigureAwait(false);
+            broken ??= answer.ExitUnreachable ? EgressProblems.ExitDead.Raise(exit, exit) : null;
+            if (broken is not null)
+            {
+                return TraceRun.Report(ends, [list, TraceStep.Of(from.Node, $"path to {exit}", "", broken)], [], null);
+            }
+
+            attempt = attempt with { Error = $"{failure} (through {exit}, which may be the cause)" };
+        }
+
         ConnectionCheck check = ConnectionCheck.Of(from, ends.To, ends.Port!, attempt, silence);
         return TraceRun.Report(ends, [list, check.Step], [], check.Unverified);
     }

@@ -45,9 +45,11 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
     public async Task The_server_keeps_its_own_ports_and_trace_says_so()
     {
         await AddEdge();
-        await Serve(3, "site", "ingress=2222:80@cloud,8080:80@cloud");
+        await Serve(3, "site", "ingress=2222:80@cloud,8080:80@cloud", "egress=internet@cloud");
         await Serves(2222, "site");
         await Says(2, "trace cloud:2222", "connections arrive through the tunnel");
+        await Says(2, $"trace site {Outside}:80", "it works");
+        await Says(2, $"trace site {Outside}:81", "through cloud");
         await Says(2, "ingress ls", "is open for cloud");
         await Eventually.Prints(
             "the doctor finds nothing wrong",
@@ -64,9 +66,11 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
 
         await Shell(Server, "nft delete table ip meshnet_edge");
         await Says(2, "status", "lacks the rules");
+        await Says(2, $"trace site {Outside}:80", "edge cloud lacks the rules");
         string left = await Shell(Server, "wg-quick down cloud; nft list tables; iptables-save; ip link");
         Assert.DoesNotMatch("meshnet|cloud|dport 7951", left);
         await Says(2, "ingress ls", "fails: edge cloud does not answer");
+        await Says(2, $"trace site {Outside}:80", "edge cloud does not answer");
     }
 
     [LongFact]
