@@ -40,6 +40,19 @@ public sealed class LargeMeshTests(Browser browser) : IClassFixture<Browser>
         await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–1 of 1");
     }
 
+    [BrowserFact]
+    public async Task The_map_has_each_of_50_services_and_narrows_to_one()
+    {
+        await using MadeUpMesh mesh = await MadeUpMesh.StartAsync(hosts: 4, containers: 24);
+        IPage page = await browser.OpenAsync(mesh);
+
+        // Beside the shop's three, each is both a client and a server.
+        await Expect(page.Locator("#map [title^=app]")).ToHaveCountAsync(2 * 47);
+        await page.Locator("#map [title=app2]").First.PressAsync("Enter");
+
+        await Expect(page.Locator("#map path")).ToHaveCountAsync(3);
+    }
+
     /// <summary>What one more letter led to.</summary>
     private sealed class Typed
     {

@@ -88,6 +88,15 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         _control.Mesh = View with { Networks = View.Networks.SetItem(network.Id, network with { Endpoints = network.Endpoints.Put(client) }) };
     }
 
+    public string AddVirtualIp(string service)
+    {
+        NetworkView network = View.Networks.Values.First();
+        uint address = network.Record.Subnet.Last - 1;
+        network = network with { VirtualIps = [new(service, address, 1, 1, IsRetired: false)] };
+        _control.Mesh = View with { Networks = View.Networks.SetItem(network.Id, network) };
+        return Ipv4.ToText(address);
+    }
+
     /// <summary>Attaches the first container of "demo" to "backend" too.</summary>
     public void AttachTwice()
     {

@@ -217,6 +217,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     [BrowserFact]
     public async Task The_map_shows_watched_services_and_a_container_shows_its_rules_and_refusals()
     {
+        string virtualIp = _mesh.AddVirtualIp("web-1");
         IPage page = await browser.OpenAsync(_mesh);
         await Expect(page.Locator("#map .allowed")).ToHaveCountAsync(4);
         await Expect(page.Locator("#map .refused")).ToHaveCountAsync(2);
@@ -229,7 +230,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await page.Locator("#container-list").GetByText("web-1", new() { Exact = true }).PressAsync("Enter");
         await Expect(page.Locator("#trace dd"))
-            .ToContainTextAsync(["from:proxy", "api.example.com", "edge", "06/2026"]);
+            .ToContainTextAsync(["from:proxy", "api.example.com", "edge", virtualIp, "06/2026"]);
         await Expect(page.Locator("#trace")).ToContainTextAsync($"tcp/443 to {MadeUpMesh.HostileName}, 3 packets");
         await Expect(page.Locator("img")).ToHaveCountAsync(0);
     }

@@ -152,6 +152,23 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     }
 
     [LongFact]
+    public async Task With_our_gateway_a_container_has_egress_and_its_list_after_a_boot()
+    {
+        Afterwards(() => Restart(Home, "egress.gateway = docker"));
+        await Restart(Home, "egress.gateway = meshnet");
+        string[] options = ["--network", NatLab.Network, "--restart", "always"];
+        await Serve(Home, "free", options);
+        await Serve(Home, "bound", [.. options, "-l", "meshnet.egress=outside.example"]);
+
+        await Nat.Run("crash", Home);
+        await Nat.Run("boot", Home);
+
+        await Shows(Home, $"docker exec free ping -c 1 -W 1 {Router}", "1 packets received");
+        await Shows(Home, "docker exec bound curl -sS -m 3 outside.example", "hello from outside");
+        Assert.False((await Nat[Home].In("bound", "ping", "-c", "1", "-W", "1", Router)).Ok);
+    }
+
+    [LongFact]
     public async Task A_networks_list_lets_names_resolve_if_the_daemon_restarts_without_dockers_api()
     {
         await Nat.CreateNetwork(Home, "listed", "-o", "egress=internet");

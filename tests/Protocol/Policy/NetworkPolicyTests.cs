@@ -41,6 +41,20 @@ public sealed class NetworkPolicyTests
         Assert.Null(Of(isClosed: true, open).Of(open));
     }
 
+    [Fact]
+    public void Watching_opens_nothing_and_gives_no_rules_to_other_containers()
+    {
+        ContainerLabels labels = ContainerLabels.Of(Web1.Record.Labels.Decode().Add(WatchLabel.Name, "true"));
+        EndpointView watched = Web1 with { Record = Web1.Record with { Labels = labels } };
+        OverlayLink link = new(watched.Id, watched.Address, watched.Mac);
+
+        OverlayLink closed = Of(isClosed: true, watched).Apply(link, watched);
+
+        Assert.True(closed.IsWatched);
+        Assert.Empty(closed.AllowEntries!.Value);
+        Assert.Equal(link, Of(isClosed: false, watched, Other).Apply(link, Other));
+    }
+
     private static EndpointView Database(params ImmutableArray<AllowRule> rules)
     {
         EndpointView endpoint = MeshViews.Endpoint(9, "db", "10.0.0.9");
