@@ -159,7 +159,7 @@ public sealed class DirectoryWatch : IDisposable
         int ready;
         do
         {
-            ready = poll(waited, 2, -1);
+            ready = LibcAdditions.poll(waited, 2, -1);
         }
         while (ready < 0 && errno == EINTR);
         SystemCallException.ThrowIfNegative(ready, "wait for a directory's events");

@@ -101,4 +101,8 @@ internal static partial class LibcAdditions
     /// <summary>"EEXIST" for 17; null for a number without a name. Must not be freed.</summary>
     [LibraryImport(Library)]
     public static partial nint strerrorname_np(int errnum);
+
+    /// <summary>Tmds.LibC's import does not keep errno, so a signal would look like a failure.</summary>
+    [LibraryImport(Library, SetLastError = true)]
+    public static unsafe partial int poll(Tmds.Linux.pollfd* descriptors, nuint count, int timeout);
 }

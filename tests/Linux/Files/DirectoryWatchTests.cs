@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using MeshNet.Linux.Files;
 
 namespace MeshNet.Linux.Tests.Files;
@@ -32,6 +33,20 @@ public sealed class DirectoryWatchTests : IDisposable
         Directory.Move(Path.Combine(_root, "größe"), Path.Combine(inner, "moved"));
         Assert.Equal(
             [Path.Combine(_root, "größe"), Path.Combine(inner, "file"), Path.Combine(inner, "moved")], Enumerable.Range(0, 3).Select(_ => Next()));
+    }
+
+    [Fact]
+    public void A_signal_to_its_thread_does_not_end_it()
+    {
+        Assert.True(_watch.Add(_root));
+        string threads = $"grep -sl 'directory watch' /proc/{Environment.ProcessId}/task/*/comm | cut -d/ -f5";
+        foreach (string name in new[] { "first", "second" })
+        {
+            using Process signal = Process.Start("sh", ["-c", $"kill -CHLD $({threads})"]);
+            signal.WaitForExit();
+            File.WriteAllText(Path.Combine(_root, name), "");
+            Assert.Equal(Path.Combine(_root, name), Next());
+        }
     }
 
     [Fact]
