@@ -17,7 +17,7 @@ internal sealed record ContainerTable
 
     public ImmutableSortedDictionary<string, EngineContainer> ById { get; private init; } = ImmutableSortedDictionary.Create<string, EngineContainer>(StringComparer.Ordinal);
 
-    /// <summary>When containers were created, renamed or removed. A listing that began earlier misses the change.</summary>
+    /// <summary>When containers were created, renamed, removed or looked up. An earlier listing is stale.</summary>
     private ImmutableSortedDictionary<string, Change> Changes { get; init; } = ImmutableSortedDictionary.Create<string, Change>(StringComparer.Ordinal);
 
     private TimeSpan? ListingBegan { get; init; }
@@ -53,7 +53,7 @@ internal sealed record ContainerTable
         return this with
         {
             ById = container is null ? ById.Remove(id) : ById.SetItem(id, container),
-            Changes = change is not null && change.At <= began ? Changes.SetItem(id, change with { State = ChangeState.LookedUp }) : Changes,
+            Changes = change?.At > began ? Changes : Changes.SetItem(id, new(began, ChangeState.LookedUp)),
         };
     }
 

@@ -32,6 +32,9 @@ public sealed class DockerActor : WorkQueueActor
     private readonly IActorRef _references;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
+
+    /// <summary>The running listing may miss these, so the children get them again after it.</summary>
+    private readonly List<EngineEvent> _networkEvents = [];
     private ContainerTable _containers = ContainerTable.Empty;
     private EngineStream? _stream;
     private MeshView? _view;
@@ -174,6 +177,12 @@ public sealed class DockerActor : WorkQueueActor
             _atLast = _atLast.Add(happened);
         }
 
+        bool isOfNetwork = happened.Kind is EngineEventKind.NetworkCreated or EngineEventKind.NetworkDestroyed;
+        if (isOfNetwork && Queue.IsRunning(ListKey))
+        {
+            _networkEvents.Add(happened);
+        }
+
         UpdateContainers(happened);
         Publish(happened);
         Context.System.EventStream.Publish(happened);
@@ -290,6 +299,7 @@ public sealed class DockerActor : WorkQueueActor
             return;
         }
 
+        _networkEvents.Clear();
         (EngineStream stream, MeshView before, TimeSpan began) = (_stream, _view, Now);
         SortedSet<NetworkId> attached = [.. _own.All.Select(own => own.Network.Id)];
         Await(
@@ -318,6 +328,7 @@ public sealed class DockerActor : WorkQueueActor
         _containers = _containers.Listed(listed.Listing.Containers, listed.Began);
         Context.System.EventStream.Publish(_containers);
         Publish(new EngineListed(listed.Listing, listed.Began, _view!, _containers));
+        _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
         ReportProblems();
         if (isOpen)

@@ -16,6 +16,15 @@ public sealed class ContainerTableTests
     }
 
     [Fact]
+    public void A_listing_that_began_before_a_container_stopped_does_not_make_it_run_again()
+    {
+        EngineContainer running = Web with { Running = true };
+        ContainerTable table = ContainerTable.Empty.Listed([running], At(0)).LookedUp(Web.Id, Web, At(2));
+
+        Assert.Same(Web, table.Listed([running], At(1)).FindCurrent(Web.Id));
+    }
+
+    [Fact]
     public void Neither_a_late_listing_nor_a_late_lookup_brings_back_a_removed_container()
     {
         ContainerTable table = ContainerTable.Empty.Listed([Web], At(0)).Removed(Web.Id, At(2));

@@ -133,6 +133,26 @@ public sealed class ReferencesTests : EngineTestKit
     }
 
     [Fact]
+    public void A_listing_that_began_before_the_network_was_made_anew_does_not_hide_it()
+    {
+        EngineNetwork present = Engine.Networks.Single(network => network.Id == Mesh.EngineId(Demo));
+        Start();
+        Engine.Networks.Remove(present);
+        Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('9'), "slow"));
+        Engine.Containers.Add(Stopped('b', "other", "slow", Mesh.EngineId('9')));
+        Engine.Hold("network 9");
+        Advance(TimeSpan.FromSeconds(31));
+        Engine.Networks.Add(present);
+        Do(() => Engine.Emit(EngineEventKind.NetworkCreated, present.Id, "meshnet"));
+        Do(() => Engine.Release("network 9"));
+
+        Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
+        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
+        Do(() => Engine.Emit(EngineEventKind.ContainerCreated, containerId: Mesh.EngineId('a'), time: 2));
+        Assert.Contains("reconnect a demo d", Engine.Calls);
+    }
+
+    [Fact]
     public void One_that_should_run_and_could_not_is_started_as_well()
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
