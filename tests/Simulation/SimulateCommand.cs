@@ -83,7 +83,9 @@ internal static class SimulateCommand
         if (parsed.GetValue(Scenario) is { Length: > 0 } scenario)
         {
             int? asked = parsed.GetResult(Nodes) is { Implicit: false } ? nodes : null;
-            return Scenarios.Scenario.Run(scenario, asked, parsed.GetValue(Seed) ?? parsed.GetValue(BaseSeed) ?? 1, Console.Out);
+            ulong seed = parsed.GetValue(Seed) ?? parsed.GetValue(BaseSeed) ?? 1;
+            return Enumerable.Range(0, parsed.GetResult(Seeds) is { Implicit: false } ? seeds : 1)
+                .Max(index => Scenarios.Scenario.Run(scenario, asked, seed + (ulong)index, Console.Out));
         }
 
         ulong first = parsed.GetValue(BaseSeed) ?? (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) % 1_000_000_000);

@@ -72,6 +72,10 @@ public sealed record EngineDescription(string Version, string RootDirectory)
 
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 
+    /// <summary>Docker's major version; null for Podman, and for a build without a number.</summary>
+    public int? MajorVersion =>
+        int.TryParse(Version.Split('.')[0], CultureInfo.InvariantCulture, out int major) ? major : null;
+
     /// <summary>Formats a version for use in a message.</summary>
     public static string Describe(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
 

@@ -125,6 +125,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Inside(MeshActors mesh)
     {
         Transitions();
+        Receive<RequestPool>(request => Create(mesh, request), request => !request.V6);
         Receive<UnbindNetwork>(unbind => Unbind(mesh, unbind));
         Receive<RequestAddress>(request => Identify(mesh, request), request => request is { Address: null, ForGateway: false });
         Receive<BindAddress>(bind => Bind(mesh, bind));
@@ -172,6 +173,13 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         }
         IActorRef caller = Sender;
         Context.ActorOf(PropsFactory.Create(() => new JoinRequestActor(mesh, _engine, _options, join, caller)));
+    }
+
+    private void Create(MeshActors mesh, RequestPool request)
+    {
+        IActorRef caller = Sender;
+        Context.ActorOf(PropsFactory.Create(
+            () => new PoolRequestActor(_engine, mesh.Mesh, _options.Timeout, request, caller)));
     }
 
     private void Unbind(MeshActors mesh, UnbindNetwork unbind)

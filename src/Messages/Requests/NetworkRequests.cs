@@ -82,7 +82,11 @@ public sealed record NetworkBound(NetworkId Network)
 /// the network is bound here, a pool with exactly that subnet belongs to it (R15). Persisted, because the engine may finish the creation after a daemon crash.
 /// Answer: <see cref="Acknowledged"/>.
 /// </summary>
-public sealed record ExpectMirror(NetworkId Network) : IMeshRequest;
+public sealed record ExpectMirror(NetworkId Network) : IMeshRequest
+{
+    /// <summary>The engine may create a user's network of that name too. <see cref="ReportMirror"/> follows.</summary>
+    public bool MayRace { get; init; }
+}
 
 /// <summary>
 /// A network of this engine that is the same as one of the mesh but not bound to it: its binding is lost, or a user made it here while

@@ -10,6 +10,9 @@ public sealed class PoolService(
 {
     private readonly SortedDictionary<NetworkId, (ProvisionalPool Pool, TimeSpan MadeAt)> _pools = [];
 
+    /// <summary>Docker's requests that wait for another host to grant an automatic subnet.</summary>
+    private int _obtaining;
+
     public void Load(ProvisionalPool pool)
     {
         _pools[pool.Id] = (pool, context.Now);
@@ -21,6 +24,11 @@ public sealed class PoolService(
 
     public void Request(long request, RequestPool asked)
     {
+        if (!asked.V6)
+        {
+            mirrors.Races.End();
+        }
+
         if (asked.Options.ContainsKey(RequestPool.NetworkOption))
         {
             context.Outbox.Refuse(request, $"--ipam-opt {RequestPool.NetworkOption} is not possible: meshnet's IPAM driver has no options, leave it out", RefusalCode.Unsupported);
@@ -51,6 +59,7 @@ public sealed class PoolService(
 
         if (Block.TryParse(asked.Pool, out Block wanted) && wanted.Start != 0 && mirrors.Find(wanted) is { } mirrored)
         {
+            mirrors.NoteGrant(mirrored.Id);
             Grant(request, mirrored.Id, wanted, mirrored.Record.Parts.First(part => part.Subnet == wanted).Gateway);
             return;
         }
@@ -62,10 +71,12 @@ public sealed class PoolService(
         }
 
         byte? size = asked.Pool.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(asked.Pool);
+        _obtaining++;
         Make(LikelySubnet(size) ?? asked.Pool, Made, isUnnamed: true);
 
         void Made(ProvisionalPool? pool, string reason)
         {
+            _obtaining--;
             if (pool is null)
             {
                 context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
@@ -80,7 +91,9 @@ public sealed class PoolService(
     }
 
     /// <summary>Whether Docker is creating a network whose name is not known yet.</summary>
-    public bool IsCreating => _pools.Count > 0 || bindings.Drafts.Any(binding => binding.Draft!.Name.Length == 0);
+    public bool IsCreating => mirrors.Races.HasBegunCreation
+        || _obtaining + _pools.Count > 0
+        || bindings.Drafts.Any(binding => binding.Draft!.Name.Length == 0);
 
     private IEnumerable<Block> Unpublished => _pools.Values.SelectMany(made => made.Pool.Subnets.All)
         .Concat(bindings.Drafts.SelectMany(binding => binding.Draft!.Ipv4Subnets.All));
@@ -208,6 +221,7 @@ public sealed class PoolService(
     public void Release(long request, ReleasePool asked)
     {
         bool isName = PoolName.TryParse(asked.PoolId, out PoolName name);
+        mirrors.NoteRelease(name.Network);
         if (isName && _pools.TryGetValue(name.Network, out (ProvisionalPool Pool, TimeSpan MadeAt) made))
         {
             Drop(made.Pool);

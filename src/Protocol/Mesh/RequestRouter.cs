@@ -8,8 +8,11 @@ internal sealed class RequestRouter(
     MeshContext context, MeshServices services, Func<HostStanding> standing, ViewBuilder views,
     Func<bool> isAwaitingEcho)
 {
-    /// <summary>An earlier version never publishes a tunnel record, and Docker can leak a pool.</summary>
+    /// <summary>An earlier version never publishes a tunnel record.</summary>
     private static readonly TimeSpan BriefTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long one of the engine's creations waits for another, which Docker may have given up.</summary>
+    private static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(5);
 
     private readonly List<(long Request, IMeshRequest Asked, TimeSpan Deadline)> _deferred = [];
 
@@ -20,7 +23,7 @@ internal sealed class RequestRouter(
     {
         // These write nothing, so a host answers them in any phase.
         bool isQuestion = asked is GetMeshView or GetAddressSpace or GetEpoch or GetKeyReport or GetJoinSecret
-            or RetireNetwork;
+            or RetireNetwork or BeginCreation or ReportMirror;
         if (asked is UnbindNetwork && standing().Phase == HostPhase.Left)
         {
             // The networks end with the mesh's last host, and their removal from its Docker is no fault.
@@ -49,7 +52,7 @@ internal sealed class RequestRouter(
         }
         else if (!isQuestion && MustWait(asked))
         {
-            _deferred.Add((request, asked, context.Now + (WaitsBriefly(asked) ? BriefTimeout : context.Settings.RequestTimeout)));
+            _deferred.Add((request, asked, context.Now + TimeoutOf(asked)));
         }
         else
         {
@@ -83,6 +86,13 @@ internal sealed class RequestRouter(
             }
         }
     }
+
+    private TimeSpan TimeoutOf(IMeshRequest asked) => asked switch
+    {
+        _ when !WaitsBriefly(asked) => context.Settings.RequestTimeout,
+        ExpectMirror or WithdrawMirrors => CreationTimeout,
+        _ => BriefTimeout,
+    };
 
     private Refused TimedOut(IMeshRequest asked) =>
         services.Join.IsPending ? new("this host is still joining the mesh: try again when 'meshnet join' has finished", RefusalCode.StillJoining)
@@ -125,13 +135,14 @@ internal sealed class RequestRouter(
     };
 
     /// <summary>
-    /// Whether only tunnel records are missing, or the name of a network that may make a mirror needless.
+    /// Whether only tunnel records are missing, or the end of another creation in the engine.
     /// On timeout the request still runs, and reports the reason if it fails.
     /// </summary>
     private bool WaitsBriefly(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch
     {
         CreateNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
-        ExpectMirror => services.Pools.IsCreating,
+        ExpectMirror mirror => services.Pools.IsCreating || services.Mirrors.MustWait(mirror),
+        WithdrawMirrors mirrors => services.Mirrors.Races.MustWait(mirrors),
         BindNetwork network => services.Encryption.IsAwaited(network.DriverOptions),
         _ => false,
     };
@@ -151,6 +162,9 @@ internal sealed class RequestRouter(
             case BindNetwork network: services.Networks.Bind(request, network); break;
             case NameNetwork network: services.Networks.Name(request, network); break;
             case ExpectMirror mirror: services.Mirrors.Expect(request, mirror); break;
+            case ReportMirror mirror: services.Mirrors.Races.Report(request, mirror); break;
+            case BeginCreation creation: services.Mirrors.Races.Begin(request, creation); break;
+            case WithdrawMirrors mirrors: services.Mirrors.Races.Withdraw(request, mirrors); break;
             case RetireNetwork network: services.Networks.Handles.Retire(request, network); break;
             case AwaitPeers: Exchange(request); break;
             case AdoptNetwork network: services.Networks.Adopt(request, network); break;

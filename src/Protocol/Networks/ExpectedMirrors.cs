@@ -10,6 +10,11 @@ public sealed class ExpectedMirrors(MeshContext context, NetworkBindings binding
 {
     private readonly SortedSet<NetworkId> _expected = [];
 
+    /// <summary>The expected networks whose pool a creation holds, which may be a user's.</summary>
+    private readonly SortedSet<NetworkId> _granted = [];
+
+    public MirrorRaces Races { get; } = new(context, bindings);
+
     public void Load(NetworkId network) => _expected.Add(network);
 
     public void Expect(long request, ExpectMirror asked)
@@ -20,6 +25,11 @@ public sealed class ExpectedMirrors(MeshContext context, NetworkBindings binding
             return;
         }
 
+        if (asked.MayRace)
+        {
+            Races.Add(network);
+        }
+
         EndOthersWithSubnetOf(network);
         if (!bindings.IsBound(asked.Network) && _expected.Add(asked.Network))
         {
@@ -28,6 +38,14 @@ public sealed class ExpectedMirrors(MeshContext context, NetworkBindings binding
 
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
+
+    public void NoteGrant(NetworkId network) => _granted.Add(network);
+
+    public void NoteRelease(NetworkId network) => _granted.Remove(network);
+
+    /// <summary>Whether a creation holds the pool of a network of that name, and must be bound to it first.</summary>
+    public bool MustWait(ExpectMirror asked) => context.Table.Network(asked.Network) is { } next
+        && _granted.Any(id => context.Table.Network(id)?.Record.Name == next.Record.Name);
 
     /// <summary>The expected open network that has exactly this subnet.</summary>
     public NetworkView? Find(Block subnet) =>
@@ -42,6 +60,7 @@ public sealed class ExpectedMirrors(MeshContext context, NetworkBindings binding
     /// <summary>Stops expecting a network that is bound or gone.</summary>
     public void End(NetworkId network)
     {
+        _granted.Remove(network);
         if (_expected.Remove(network))
         {
             context.Outbox.WriteForHost(Buckets.Mirror, PoolService.Key(network), null);

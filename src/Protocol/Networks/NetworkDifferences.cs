@@ -10,6 +10,12 @@ internal static class NetworkDifferences
 
     public static bool IsOfCompose(NetworkRecord network) => network.Labels.ContainsKey($"{ComposeLabels}network");
 
+    public static bool AreOfOneProject(NetworkRecord one, NetworkRecord other)
+    {
+        const string Project = $"{ComposeLabels}project";
+        return one.Labels.GetValueOrDefault(Project) == other.Labels.GetValueOrDefault(Project);
+    }
+
     public static ImmutableArray<string> Of(NetworkRecord present, NetworkRecord asked) =>
     [
         .. Value("internal", asked.Internal, present.Internal),

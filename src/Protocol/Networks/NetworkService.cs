@@ -46,6 +46,7 @@ public sealed class NetworkService(
     public void Advance(bool mayPublish)
     {
         withheld.Advance();
+        mirrors.Races.Advance();
         Uses.Advance();
         if (mayPublish)
         {
@@ -196,7 +197,8 @@ public sealed class NetworkService(
             Withhold(redefined.Id, asked);
         }
 
-        if (Release(asked.EngineNetworkId) is not { } released)
+        bool isWithdrawn = mirrors.Races.Remove(asked.EngineNetworkId);
+        if (Release(asked.EngineNetworkId) is not { } released || isWithdrawn)
         {
             context.Outbox.Reply(request, Acknowledged.Instance);
             return;
@@ -336,6 +338,7 @@ public sealed class NetworkService(
     private void BindMirror(long request, string engineNetworkId, NetworkView network)
     {
         mirrors.End(network.Id);
+        mirrors.Races.NoteBinding(network.Id, engineNetworkId);
         context.Allocators.Open(network.Id, network.Record, context.Now);
         _bindings.Keep(new NetworkBinding(engineNetworkId, network.Id, Draft: null));
         context.Outbox.Reply(request, new NetworkBound(network.Id));

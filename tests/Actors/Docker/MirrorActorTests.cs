@@ -180,7 +180,7 @@ public sealed class MirrorActorTests : EngineTestKit
         Answers[typeof(ExpectMirror)] = _ => null;
         Start();
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
-        Assert.Equal(new ExpectMirror(Demo), Assert.Single(Questions<ExpectMirror>()));
+        Assert.Equal(new ExpectMirror(Demo) { MayRace = true }, Assert.Single(Questions<ExpectMirror>()));
         Assert.Empty(Engine.Created);
     }
 

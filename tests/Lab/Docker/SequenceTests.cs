@@ -10,8 +10,6 @@ namespace MeshNet.Lab.Tests;
 [Trait("Category", "Lab")]
 public sealed class SequenceTests : IAsyncLifetime
 {
-    private const string Network = "shop_default";
-
     private readonly DockerLab _lab = DockerLab.Another(3, "--engine", "28,20.10", "--public", "--site", "home=2");
 
     private string Compose => $"{_lab.Hosts[0].EnginePath}/docker-compose --progress quiet -p shop -f /tmp/shop.yml";
@@ -46,7 +44,8 @@ public sealed class SequenceTests : IAsyncLifetime
                 if (failure is not null)
                 {
                     failures.Add($"{sequence}: {failure.Message}");
-                    string clear = $"{Compose} down; meshnet network rm {Network}; meshnet network rm other";
+                    const string Networks = "shop_default shop_back other";
+                    string clear = $"{Compose} down; for one in {Networks}; do meshnet network rm $one; done";
                     await Task.WhenAll(hosts.Select(host => host.Exec("sh", "-c", $"{clear}; {clear}")));
                 }
             }
@@ -58,6 +57,12 @@ public sealed class SequenceTests : IAsyncLifetime
 
     private static async Task Shell(LabHost host, string script, string input = "") =>
         _ = (await host.Exec(TimeSpan.FromMinutes(3), ["sh", "-ec", $": {host.Name}; {script}"], input)).Output;
+
+    private static string Definition(string key, string subnet)
+    {
+        string config = subnet.Length == 0 ? "" : $"{{subnet: {subnet}}}";
+        return $"  {key}: {{driver: meshnet, ipam: {{driver: meshnet, config: [{config}]}}}}";
+    }
 
     private async Task Downgrade(int hosts)
     {
@@ -75,14 +80,15 @@ public sealed class SequenceTests : IAsyncLifetime
 
     private async Task Play(CommandSequence sequence, LabHost[] hosts)
     {
-        string config = sequence.Subnet.Length == 0 ? "" : $"{{subnet: {sequence.Subnet}}}";
         await Task.WhenAll(hosts.Select(host => Shell(host, "cat >/tmp/shop.yml", $$"""
             services:
-              web: {image: lab, command: sleep 100000, stop_signal: SIGKILL}
+              web:
+                image: lab
+                command: sleep 100000
+                stop_signal: SIGKILL
+                networks: [{{string.Join(", ", sequence.Networks)}}]
             networks:
-              default:
-                driver: meshnet
-                ipam: {driver: meshnet, config: [{{config}}]}
+            {{string.Join('\n', sequence.Networks.Select(key => Definition(key, sequence.SubnetOf(key))))}}
             """)));
         foreach (CommandRound round in sequence.Rounds)
         {

@@ -38,6 +38,9 @@ internal sealed partial class Engine(
     /// <summary>Calls that give something back are now and then repeated long after they were answered (R4, R14).</summary>
     public bool RepeatsLate { get; set; }
 
+    /// <summary>dockerd takes as long as a real one to store a new network, and then to answer.</summary>
+    public bool HasLatency { get; set; }
+
     public bool IsPruning { get; private set; }
 
     public string Host => host;
@@ -93,6 +96,7 @@ internal sealed partial class Engine(
             throw new EngineException(EngineFault.Refused, "Pool overlaps with other one on this address space");
         }
 
+        await WorkAsync(3);
         string id = NewId();
         List<PoolGranted> pools = [];
         try
@@ -119,10 +123,12 @@ internal sealed partial class Engine(
             throw;
         }
 
+        await WorkAsync(25);
         Pools[id] = [.. pools.Select(pool => pool.PoolId)];
         Networks[id] = new(
             id, spec.Name, EngineNames.Driver, EngineNames.Driver, spec.Internal, [.. pools.Select(pool => pool.Subnet.ToString())],
             [.. pools.Select(pool => Ipv4.ToText(pool.Gateway))], s_noOptions, spec.Options, spec.Labels, []);
+        await WorkAsync(80);
         Events.Emit(EngineEventKind.NetworkCreated, id);
         return id;
     }
@@ -262,6 +268,9 @@ internal sealed partial class Engine(
             Events.Log(refused.Message);
         }
     }
+
+    private Task WorkAsync(int millisecondsMax) =>
+        HasLatency ? plugin.PassAsync(TimeSpan.FromMilliseconds(1 + random.Next(millisecondsMax))) : Task.CompletedTask;
 
     private async Task DawdleAsync()
     {

@@ -28,6 +28,12 @@ internal sealed record CommandRound(ProjectCommand[] Commands, int Paused);
 /// <param name="Subnet">Empty for an automatic one, like <paramref name="OtherSubnet"/>.</param>
 internal sealed record CommandSequence(int Seed, string Subnet, string OtherSubnet, CommandRound[] Rounds)
 {
+    /// <summary>The keys of the project's networks.</summary>
+    public string[] Networks => Seed % 4 == 3 ? ["default", "back"] : ["default"];
+
+    public string SubnetOf(string network) =>
+        network == "default" ? Subnet : Subnet.Replace(".1.0/", ".3.0/", StringComparison.Ordinal);
+
     public static CommandSequence Draw(int seed, int hosts)
     {
         Random random = new(seed);
@@ -45,7 +51,7 @@ internal sealed record CommandSequence(int Seed, string Subnet, string OtherSubn
         return new(seed, range is null ? "" : $"{range}.1.0/24", range is null ? "" : $"{range}.2.0/24", [.. rounds]);
     }
 
-    public override string ToString() => $"sequence {Seed} (subnet '{Subnet}'): "
+    public override string ToString() => $"sequence {Seed} ({string.Join('+', Networks)}, subnet '{Subnet}'): "
         + string.Join("; ", Rounds.Select(round => $"{string.Join('|', round.Commands)} paused {round.Paused}"));
 
     private static bool IsUpAfter(ProjectCommand command, bool wasUp) =>

@@ -8,7 +8,6 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
 {
     private const int Meshes = 6;
     private const int SequencesPerMesh = 10;
-    private const string Network = "shop_default";
     private const string Other = "other";
 
     private static readonly ImmutableSortedDictionary<string, string> s_none =
@@ -22,6 +21,7 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
         {
             int number = ((int)(seed % 1_000_000) * Meshes) + mesh;
             Stage stage = new(nodes, (ulong)number);
+            stage.World.Hosts.ForEach(host => host.Engine.HasLatency = true);
             stage.Gather();
             stage.Pass(20_000);
             TimeSpan delay = TimeSpan.FromMilliseconds(new[] { 1, 20, 200 }[mesh % 3]);
@@ -77,8 +77,9 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
         from host in hosts
         from other in hosts
         where other != host
-        let network = stage.World.Live.Containers[Web(host)!.Endpoint].Network
-        select Stage.FindMissingEntry(host, network, Web(other)!.Address!.Value, Web(other)!.Endpoint, other))
+        from pair in Services(host).Zip(Services(other))
+        let network = stage.World.Live.Containers[pair.First.Endpoint].Network
+        select Stage.FindMissingEntry(host, network, pair.Second.Address!.Value, pair.Second.Endpoint, other))
         .FirstOrDefault(missing => missing is not null);
 
     private string? FindLeftover() => hosts
@@ -104,7 +105,7 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
                 break;
             case ProjectCommand.Recreate:
                 // Compose creates the successor first, so the network is never unused.
-                Container temporary = host.Engine.Create("temporary", Network);
+                Container temporary = host.Engine.Create("temporary", Web(host)!.NetworkName);
                 await host.Engine.RemoveAsync(Web(host)!);
                 await UpAsync(host);
                 await host.Engine.RemoveAsync(temporary);
@@ -127,35 +128,52 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
 
     private async Task UpAsync(Host host)
     {
-        if (NetworkOf(host) is null)
+        // Compose takes a project's networks in any order.
+        List<string> keys = [.. sequence.Networks];
+        _random.Shuffle(keys);
+        foreach (string key in keys.Where(key => NetworksOf(host, key).Length == 0))
         {
-            await host.Engine.CreateNetworkAsync(
-                new(Network, false, sequence.Subnet, "", s_none, s_none.Add("com.docker.compose.network", "default")));
+            ImmutableSortedDictionary<string, string> labels =
+                s_none.Add("com.docker.compose.network", key).Add("com.docker.compose.project", "shop");
+            await host.Engine.CreateNetworkAsync(new($"shop_{key}", false, sequence.SubnetOf(key), "", s_none, labels));
         }
 
         await Dawdle(host, 100);
-        Container web = Web(host) ?? host.Engine.Create($"web-{host.Name}", Network);
+        Container[] services = [.. keys.Select(key => Service(host, key) ?? Create(host, key))];
         await Dawdle(host, 100);
-        await host.Engine.StartAsync(web);
-        Stage.Require(web.IsRunning, "service", $"up fails on {host.Name}: {web.StartError}");
+        foreach (Container service in services)
+        {
+            await host.Engine.StartAsync(service);
+            Stage.Require(service.IsRunning, "service", $"up fails on {host.Name}: {service.StartError}");
+        }
     }
 
     private async Task DownAsync(Host host)
     {
-        await host.Engine.RemoveAsync(Web(host)!);
+        await Task.WhenAll(Services(host).Select(host.Engine.RemoveAsync));
         await Dawdle(host, 100);
-        if (NetworkOf(host) is { } network)
-        {
-            await host.Engine.RemoveNetworkAsync(network.Id);
-        }
+        EngineNetwork[] networks = [.. sequence.Networks.SelectMany(key => NetworksOf(host, key))];
+        await Task.WhenAll(networks.Select(network => host.Engine.RemoveNetworkAsync(network.Id)));
     }
 
     private Task Dawdle(Host host, int millisecondsMax) =>
         host.Plugin.PassAsync(TimeSpan.FromMilliseconds(_random.Next(millisecondsMax)));
 
-    private static EngineNetwork? NetworkOf(Host host) =>
-        host.Engine.Networks.Values.FirstOrDefault(network => network.Name == Network);
+    private Container[] Services(Host host) => [.. sequence.Networks.Select(key => Service(host, key)!)];
 
-    private static Container? Web(Host host) =>
-        host.Engine.Containers.Values.FirstOrDefault(container => container.Name == $"web-{host.Name}");
+    private static Container Create(Host host, string key)
+    {
+        int count = NetworksOf(host, key).Length;
+        Stage.Require(count == 1, "service", $"up fails on {host.Name}, which has {count} networks named shop_{key}");
+        return host.Engine.Create($"{key}-{host.Name}", $"shop_{key}");
+    }
+
+    private static EngineNetwork[] NetworksOf(Host host, string key) =>
+        [.. host.Engine.Networks.Values.Where(network => network.Name == $"shop_{key}")];
+
+    private static Container? Web(Host host) => Service(host, "default");
+
+    /// <summary>A simulated container has one network, so the project has a service for each.</summary>
+    private static Container? Service(Host host, string key) =>
+        host.Engine.Containers.Values.FirstOrDefault(container => container.Name == $"{key}-{host.Name}");
 }

@@ -16,6 +16,9 @@ internal sealed class MirrorActor : WorkQueueActor
     /// <summary>The engine supports no network plugins (Podman).</summary>
     private bool _lacksPlugins;
 
+    /// <summary>The engine does not lock a network's name while it creates that network.</summary>
+    private bool _mayRace;
+
     public MirrorActor(IEngine engine, MeshActors mesh, DockerOptions options)
         : base(new(options.Again, options.MirrorStepsMax))
     {
@@ -28,6 +31,7 @@ internal sealed class MirrorActor : WorkQueueActor
         {
             _away = false;
             _lacksPlugins = listed.Listing.Engine.IsPodman;
+            _mayRace = listed.Listing.Engine.MajorVersion < 25;
             _mirror.Observe(listed.Listing.Networks);
             PublishSubnets();
         }));
@@ -43,11 +47,12 @@ internal sealed class MirrorActor : WorkQueueActor
         Receive<Appeared>(appeared => Step(() => Appear(appeared.Network)));
         Receive<MirrorExpected>(expected => Step(() => Make(expected.Step)));
         Receive<MirrorRetired>(retired => Remove(retired.Step, retired.EngineNetworkId));
-        Receive<Created>(made => Step(() => _mirror.Created(made.Step, made.EngineNetworkId)));
+        Receive<Created>(made => Step(() => OnCreated(made)));
         Receive<MirrorDone>(done => Step(() => OnDone(done.Step, done.Conflict)));
         Receive<MirrorGone>(gone => Step(() => OnGone(gone.Step, gone.EngineNetworkId)));
         Receive<MirrorFailed>(failed => Step(() => OnFailed(failed)));
         Receive<AlreadyRemoved>(_ => StartSteps());
+        Receive<Acknowledged>(_ => { });
         Receive<ListingWanted>(Context.Parent.Tell);
         // Ignored before the first listing, which publishes the subnets anyway.
         Receive<EngineSubnetsWanted>(_ => PublishSubnets(), _ => !_away);
@@ -99,7 +104,9 @@ internal sealed class MirrorActor : WorkQueueActor
         switch (step)
         {
             case MirrorStep.Create create:
-                Context.ActorOf(PropsFactory.Create(() => new ExpectRequestActor(_mesh.Mesh, _options.Timeout, create)));
+                bool mayRace = _mayRace;
+                Context.ActorOf(PropsFactory.Create(
+                    () => new ExpectRequestActor(_mesh.Mesh, _options.Timeout, create, mayRace)));
                 break;
             case MirrorStep.Remove remove:
                 Retire(step, remove.Engine);
@@ -134,7 +141,20 @@ internal sealed class MirrorActor : WorkQueueActor
                 id => new Created(create, id),
                 failure => new MirrorFailed(create, failure.Message));
         }
+        else
+        {
+            Report(create, engineNetworkId: null);
+        }
     }
+
+    private void OnCreated(Created made)
+    {
+        _mirror.Created(made.Step, made.EngineNetworkId);
+        Report(made.Step, made.EngineNetworkId);
+    }
+
+    private void Report(MirrorStep.Create create, string? engineNetworkId) =>
+        _mesh.Mesh.Tell(new ReportMirror(create.Network, engineNetworkId));
 
     private void Retire(MirrorStep step, EngineNetwork network)
     {
@@ -199,8 +219,9 @@ internal sealed class MirrorActor : WorkQueueActor
     {
         _mirror.Failed(failed.Step, failed.Reason, Now);
         // A network may have been bound before its creation failed, and only a listing shows that it does not exist.
-        if (failed.Step is MirrorStep.Create)
+        if (failed.Step is MirrorStep.Create create)
         {
+            Report(create, engineNetworkId: null);
             Context.Parent.Tell(new ListingWanted());
         }
     }

@@ -36,10 +36,11 @@ internal sealed class MirrorRequestActor(
 }
 
 /// <summary>Prepares the mesh for the plugin calls that creating a mirror will trigger.</summary>
-internal sealed class ExpectRequestActor(IActorRef mesh, TimeSpan timeout, MirrorStep.Create step) : RequestActor(timeout)
+internal sealed class ExpectRequestActor(IActorRef mesh, TimeSpan timeout, MirrorStep.Create step, bool mayRace)
+    : RequestActor(timeout)
 {
-    protected override void Begin() =>
-        Ask<Acknowledged>(mesh, new ExpectMirror(step.Network), _ => End(new MirrorExpected(step)));
+    protected override void Begin() => Ask<Acknowledged>(
+        mesh, new ExpectMirror(step.Network) { MayRace = mayRace }, _ => End(new MirrorExpected(step)));
 
     protected override void Fail(string reason) => End(new MirrorFailed(step, reason));
 

@@ -39,6 +39,11 @@ internal sealed record MirrorState
 
     public IEnumerable<EngineNetwork> EngineNamed(string name) => EngineByName.GetValueOrDefault(name, s_noIds).Select(id => Engine[id]);
 
+    /// <summary>A network is bound before the engine shows it.</summary>
+    public bool HasCopyNamed(string name) =>
+        EngineNamed(name).Any(engine => engine.Driver == EngineNames.Driver)
+        || MeshByName.GetValueOrDefault(name, []).Any(id => !View!.Networks[id].Closing && !CopiesOf(id).IsEmpty);
+
     /// <summary>The open mesh network that matches an engine network.</summary>
     public NetworkView? OriginalOf(EngineNetwork engine) =>
         MeshByName.GetValueOrDefault(engine.Name, []).Select(id => View!.Networks[id]).WhereOpen().FirstOrDefault(network => MirroredNetworks.IsCopy(engine, network));

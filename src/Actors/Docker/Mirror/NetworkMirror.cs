@@ -136,7 +136,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
             }
 
             _attempts[key] = attempt;
-            if (IsSubnetBusy(step))
+            if (IsBusy(step))
             {
                 continue;
             }
@@ -244,13 +244,14 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
 
     /// <summary>
     /// During a partition, hosts may have created two networks with the same subnet. Docker's pool request carries no network name, so creating both at once could mix
-    /// them up.
+    /// them up. Engines before 25 would also create two networks of one name at once.
     /// </summary>
-    private bool IsSubnetBusy(MirrorStep step) => step is MirrorStep.Create { Spec: var wanted }
-        && _attempts.Values.Any(other => other.Running is MirrorStep.Create create && ShareSubnet(create.Spec, wanted));
+    private bool IsBusy(MirrorStep step) => step is MirrorStep.Create { Spec: var wanted }
+        && _attempts.Values.Any(other => other.Running is MirrorStep.Create create && Collide(create.Spec, wanted));
 
-    private static bool ShareSubnet(EngineNetworkSpec one, EngineNetworkSpec other) =>
-        one.Ipv4Subnets.Intersect(other.Ipv4Subnets).Any()
+    private static bool Collide(EngineNetworkSpec one, EngineNetworkSpec other) =>
+        one.Name == other.Name
+        || one.Ipv4Subnets.Intersect(other.Ipv4Subnets).Any()
         || (one.Ipv6Subnet.Length > 0 && one.Ipv6Subnet == other.Ipv6Subnet);
 
     /// <summary>The networks that may need a step, by key, each with a function that computes its current step.</summary>
@@ -267,8 +268,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         }
 
         NetworkView network = _state.View!.Networks[id];
-        bool isThere = _state.EngineNamed(network.Record.Name).Any(engine => engine.Driver == EngineNames.Driver);
-        return isThere ? null : new(id, Spec(network));
+        return _state.HasCopyNamed(network.Record.Name) ? null : new(id, Spec(network));
     }
 
     /// <summary>A redefinition is over, or has another reason, once the old network has gone.</summary>
