@@ -15,4 +15,10 @@ public interface IEngineGateway
 
     /// <summary>Removes it; the engine refuses while a container uses it.</summary>
     Task RemoveAsync();
+
+    /// <summary>
+    /// Has the engine turn on IPv6 forwarding, if it would for a bridge. A starting dockerd answers only after its
+    /// containers have started, so the work goes on after a timeout.
+    /// </summary>
+    Task EnableIpv6ForwardingAsync();
 }

@@ -15,6 +15,9 @@ public interface IGatewayKernel : IBlockingAdapter
     /// <param name="except">A gateway whose default route does not count, since it is ours.</param>
     bool HasDefaultRoute(int processId, uint? except);
 
+    /// <summary>Whether IPv6 forwarding is off, and the host has an IPv6 uplink that would outlast it.</summary>
+    bool CanEnableIpv6Forwarding();
+
     /// <summary>Why the port cannot be bound on this host, as the end of a message about it; null if it can.</summary>
     string? PortError(PublishedPort port);
 

@@ -40,6 +40,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             _pools = listed.Pools is { } pools ? new(pools, settings.AutomaticPool) : _pools;
             listed.Then();
         });
+        Receive<ForwardingAsked>(OnForwardingAsked);
         Receive<ConnectGatewayBridge>(Connect);
         Receive<PublishPorts>(Publish);
         Receive<ReserveOwnGateway>(Reserve);
@@ -168,7 +169,31 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         }
 
         IActorRef asker = Sender;
-        WithPools(() => Answer(request, isBeside, asker));
+        WithIpv6Forwarding(request, () => WithPools(() => Answer(request, isBeside, asker)));
+    }
+
+    private void WithIpv6Forwarding(ConnectGatewayBridge request, Action then)
+    {
+        if (request.Nat?.Ipv6Address is null || !_kernel.CanEnableIpv6Forwarding())
+        {
+            then();
+            return;
+        }
+
+        Await(
+            _engine.EnableIpv6ForwardingAsync(),
+            () => new ForwardingAsked(null, then),
+            failure => new ForwardingAsked(failure.Message, then));
+    }
+
+    private void OnForwardingAsked(ForwardingAsked asked)
+    {
+        if (asked.Failure is { } failure)
+        {
+            Log.Info("a container starts before Docker has turned on IPv6 forwarding: {0}", failure);
+        }
+
+        asked.Then();
     }
 
     private void Reserve(ReserveOwnGateway request)
@@ -287,6 +312,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     }
 
     private sealed record Lingered;
+
+    private sealed record ForwardingAsked(string? Failure, Action Then);
 
     private sealed record PoolsListed(ImmutableArray<AddressPool>? Pools, Action Then);
 }

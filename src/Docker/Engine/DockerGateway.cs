@@ -16,7 +16,9 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
     public const string OwnerLabel = "meshnet.gateway";
 
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_forwardingTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly DockerIpv6Forwarding _ipv6Forwarding = new(engine);
     private ImmutableArray<AddressPool> _lastPools = [];
 
     public async Task<EngineGateway?> FindAsync()
@@ -71,10 +73,13 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
 
     public Task RemoveAsync() => engine.RemoveNetworkAsync(Name, CancellationToken.None);
 
+    public Task EnableIpv6ForwardingAsync() => _ipv6Forwarding.EnableAsync().WaitAsync(s_forwardingTimeout);
+
     /// <summary>For <c>meshnet reset</c>: removes the network if MeshNet made it and no container uses it.</summary>
     /// <returns>True when it was removed.</returns>
     public async Task<bool> RemoveOwnAsync()
     {
+        await _ipv6Forwarding.RemoveAsync().ConfigureAwait(false);
         if (await FindAsync().ConfigureAwait(false) is not { IsOurs: true, Containers: 0 })
         {
             return false;

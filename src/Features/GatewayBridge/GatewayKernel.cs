@@ -76,6 +76,8 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
         }
     }
 
+    public bool CanEnableIpv6Forwarding() => GatewaySwitches.CanEnableIpv6Forwarding(_host.Netlink);
+
     public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
 
     public KernelResult Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);

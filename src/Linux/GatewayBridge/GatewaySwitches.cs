@@ -46,4 +46,18 @@ public static class GatewaySwitches
     /// <summary>Whether IPv6 forwarding is enabled. A forwarding host ignores router advertisements unless accept_ra is 2.</summary>
     public static bool IsForwardingIpv6(NetworkNamespace host) =>
         Sysctl.Read(host, Ipv6Forwarding) is not (null or "0");
+
+    public static bool CanEnableIpv6Forwarding(RoutingNetlink host) =>
+        !IsForwardingIpv6(host.Namespace) && HasIpv6Uplink(host) && !WouldLoseAdvertisedRoutes(host);
+
+    /// <summary>A network manager that reads router advertisements itself sets accept_ra to 0.</summary>
+    private static bool WouldLoseAdvertisedRoutes(RoutingNetlink host)
+    {
+        IEnumerable<string> links =
+            from route in host.Routes.List()
+            where route.IsAdvertised
+            join link in host.Links.List() on route.LinkIndex equals link.Index
+            select link.Name;
+        return links.Any(link => Sysctl.Read(host.Namespace, $"ipv6/conf/{link}/accept_ra") == "1");
+    }
 }

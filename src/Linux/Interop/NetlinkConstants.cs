@@ -256,6 +256,7 @@ internal static class RouteConstants
     public const uint RT_TABLE_MAIN = 254;
     public const uint RT_TABLE_LOCAL = 255;
     public const byte RTPROT_STATIC = 4;
+    public const byte RTPROT_RA = 9;
 
     /// <summary>Ours ("m" in ASCII): routing daemons choose a free number above 4.</summary>
     public const byte RTPROT_MESHNET = 0x6d;

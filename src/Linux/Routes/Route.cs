@@ -34,6 +34,9 @@ public sealed record Route(IPNetwork Destination)
     /// <summary>MeshNet made the route, as its routing protocol number shows.</summary>
     public bool IsOurs { get; init; }
 
+    /// <summary>The route comes from a router advertisement.</summary>
+    public bool IsAdvertised { get; init; }
+
     /// <summary>The type of a reject route, as ip-route names it: blackhole, unreachable or prohibit. Null for a unicast route.</summary>
     public string? Refusal { get; init; }
 

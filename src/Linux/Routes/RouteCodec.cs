@@ -120,6 +120,7 @@ internal static class RouteCodec
             Mtu = attributes.Mtu,
             OnLink = (header.Flags & RTNH_F_ONLINK) != 0,
             IsOurs = header.Protocol == RTPROT_MESHNET,
+            IsAdvertised = header.Protocol == RTPROT_RA,
             Refusal = refusal,
         };
         return true;

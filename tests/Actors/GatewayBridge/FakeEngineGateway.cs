@@ -37,6 +37,8 @@ internal sealed class FakeEngineGateway : IEngineGateway
         return Work;
     }
 
+    public Task EnableIpv6ForwardingAsync() => Task.CompletedTask;
+
     public Task RemoveAsync()
     {
         Gateway = null;

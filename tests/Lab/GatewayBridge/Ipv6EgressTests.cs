@@ -39,6 +39,40 @@ public sealed class Ipv6EgressTests : IAsyncLifetime
         Assert.Contains("hosts:", (await _lab.Outside("curl", "-sSf", "http://[fd00:205::10]:8081/nsswitch.conf")).Output, StringComparison.Ordinal);
     }
 
+    [LongFact]
+    public async Task With_one_interface_Docker_turns_on_forwarding_unless_the_host_would_lose_its_route()
+    {
+        const string Whoami = $"curl -sSf -m 5 http://[{Outside}]/cgi-bin/address";
+        const string Forwarding = "sysctl -n net.ipv6.conf.all.forwarding";
+        LabHost host = _lab.Hosts[0];
+        await Shell("""
+            set -- $(ip -6 route show default)
+            ip -6 route replace default via $3 dev $5 proto ra
+            sysctl -w net.ipv6.conf.$5.accept_ra=1
+            """);
+        _ = (await host.CreateNetwork("six", "--ipv6", "-o", "single-interface=true")).Output;
+        await Shell("docker run -d --name web --restart always --network six lab sleep 100000");
+        await Eventually.Prints(
+            "status names the cause", () => host.Exec("meshnet", "status"), shown => shown.Contains("accept_ra=2"));
+        Assert.Equal("0", await Shell(Forwarding));
+
+        await Shell("set -- $(ip -6 route show default); sysctl -w net.ipv6.conf.$5.accept_ra=2");
+        Assert.Equal("fd00:205::10", await Shell($"docker run --rm --network six lab {Whoami}"));
+        Assert.Contains("-P FORWARD DROP", await Shell("ip6tables -S FORWARD"));
+        await Eventually.Prints(
+            "no network is left behind", () => host.Docker("network", "ls"), shown => !shown.Contains("forwarding"));
+
+        _ = (await _lab.Script("crash", ["1"])).Output;
+        _ = (await _lab.Script("boot", ["1"])).Output;
+        await Eventually.Prints(
+            "IPv6 leaves after a boot",
+            () => host.In("web", "sh", "-c", Whoami),
+            shown => shown == "fd00:205::10",
+            TimeSpan.FromSeconds(60));
+
+        async Task<string> Shell(string script) => (await host.Exec("sh", "-ec", script)).Output;
+    }
+
     /// <summary>A container of a network in mode routed, while its gateway bridge has no IPv6. The machine outside knows the other host.</summary>
     private async Task IsReachedByRoutesUnderItsOwnAddress()
     {

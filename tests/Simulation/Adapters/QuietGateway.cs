@@ -15,6 +15,8 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public bool HasDefaultRoute(int processId, uint? except) => false;
 
+    public bool CanEnableIpv6Forwarding() => false;
+
     public string? PortError(PublishedPort port) => null;
 
     public KernelResult Apply(GatewayPlan plan) => new();
@@ -34,6 +36,8 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
         _gateway = new(subnet, IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
         return Task.CompletedTask;
     }
+
+    public Task EnableIpv6ForwardingAsync() => Task.CompletedTask;
 
     public Task RemoveAsync()
     {
