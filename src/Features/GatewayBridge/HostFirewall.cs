@@ -43,10 +43,11 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         {
             network = await engine.InspectNetworkAsync(DockerBridge, limit.Token).ConfigureAwait(false);
 
-            // Swarm's own sandbox is listed too, but is no container.
+            // Swarm's own sandbox is listed too, but is no container. A container that is joining has no id yet.
             foreach (EngineAttachment attachment in (network?.Attachments ?? []).Where(one => one.ContainerId.All(char.IsAsciiHexDigit)))
             {
                 if (senders.Count < SendersMax
+                    && attachment.ContainerId.Length > 0
                     && await findProcess(attachment.ContainerId, limit.Token).ConfigureAwait(false) is > 0 and int id)
                 {
                     senders.Add(id);
