@@ -76,6 +76,8 @@ public sealed class UpgradeTests : IAsyncLifetime
 
         await first.LostNothing($"an upgrade from {release.Version}");
         await second.LostNothing($"an upgrade from {release.Version}");
+        await Reaches(Hosts[0], "old1", "old2");
+        await Reaches(Hosts[1], "old2", "old3");
         await ClusterOracle.Agrees(Hosts);
     }
 
