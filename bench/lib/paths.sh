@@ -133,9 +133,10 @@ outage() {
     END { printf "%.2f\n", longest < most ? longest : most }'
 }
 
-# megabits PRODUCT PATH: Mbit/s of one TCP flow.
+# megabits PRODUCT PATH SECONDS: Mbit/s of one TCP flow.
 megabits() {
-  at_end "$1" "$near" timeout 20 iperf3 --client "$(end_address "$1" "${far[$2]}")" --time 3 --json | jq -e '.end.sum_received.bits_per_second / 1e6 | round'
+  at_end "$1" "$near" timeout 60 iperf3 --client "$(end_address "$1" "${far[$2]}")" --time "$3" --json |
+    jq -e '.end.sum_received.bits_per_second / 1e4 | round / 100'
 }
 
 # greet PRODUCT: the near host exchanges a ping with every other, so that each pair has a tunnel.
