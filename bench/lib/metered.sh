@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # bench/nat and the lab's libraries set the variables
 
 # Each has probe-interval, anti-entropy-interval and the hosts that get them. The first has the defaults.
-paces=('500ms 1s 1,2' '2s 10s 2' '2s 10s 1,2' '5s 30s 1,2')
+paces=('500ms 1s 1,2' '2s 10s 2' '2s 10s 1,2')
 
 # host_says HOST ROUTE TEXT
 host_says() { [[ $(enter "$1" curl -sf "127.0.0.1:8558/meshnet/$2") = *"$3"* ]]; }
@@ -35,8 +35,13 @@ pause_up_to() { sleep "$(quotient $((RANDOM * $1)) 32768)"; }
 # measure_lost_update PACE OLD NEW: a container is renamed while the router drops everything.
 measure_lost_update() {
   local seconds
+  # For its convergence metric, a host follows up one change in ten seconds, which repairs that one at once. A first
+  # change takes that turn, so that the lost one has to wait for anti-entropy.
+  sleep 10
+  docker_on 2 rename "$2" between
+  wait_until 5 host_says 1 endpoints '"between"' || die "docker-node1 did not get an update"
   in_router 1 nft 'table ip loss { chain lose { type filter hook forward priority 0; policy drop; }; }'
-  docker_on 2 rename "$2" "$3"
+  docker_on 2 rename between "$3"
   wait_until 5 host_says 2 endpoints "\"$3\"" || die "docker-node2 did not notice the new name"
   if host_says 1 endpoints "\"$3\""; then die "the update was not lost"; fi
   in_router 1 nft delete table ip loss
