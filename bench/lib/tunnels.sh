@@ -10,7 +10,7 @@ make_wireguard() {
     if [ "${MESHNET_LAB_WIREGUARD:-go}" = kernel ]; then
       enter $host ip link add bare type wireguard
     else
-      enter $host wireguard-go bare >"$(daemon_log $host wireguard)" 2>&1 </dev/null
+      enter $host setsid --wait wireguard-go bare >"$(daemon_log $host wireguard)" 2>&1 </dev/null
     fi
     enter $host wg setconf bare /dev/stdin <<TXT
 [Interface]
