@@ -43,7 +43,7 @@ public interface IContainerProcesses
 
     /// <summary>
     /// Filters out containers whose file system is known not to be mounted. The engine mounts it first in a start, before it requests an address. Returns all of them if
-    /// the storage driver mounts nothing.
+    /// the storage driver mounts nothing. The one whose start has advanced furthest comes first.
     /// </summary>
     Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken);
 

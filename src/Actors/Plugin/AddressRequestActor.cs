@@ -12,7 +12,7 @@ namespace MeshNet.Actors.Plugin;
 /// <param name="probe">Null while the daemon is connected to the engine.</param>
 internal sealed class AddressRequestActor(
     MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller,
-    EngineProbe? probe)
+    EngineProbe? probe, AddressTurn turn)
     : RequestActor(options.Timeout)
 {
     /// <limit of="Containers" beyond="the others get a new address">Stopped containers per network that are recognised at a restart, before Docker 29 on vfs, btrfs or zfs</limit>
@@ -32,6 +32,7 @@ internal sealed class AddressRequestActor(
 
     protected override void PostStop()
     {
+        turn.End(null);
         _probes.Cancel();
         _probes.Dispose();
     }
@@ -115,11 +116,35 @@ internal sealed class AddressRequestActor(
             }
         });
 
-        void Forward(EngineContainer[] all, ImmutableArray<string> starting)
+        void Forward(EngineContainer[] all, ImmutableArray<string> ids)
         {
-            EngineContainer? asker = starting is [var only] ? all.First(one => one.Id == only) : null;
-            ForwardToMesh(asker?.Id ?? "", asker?.Name);
+            EngineContainer[] starting = [.. ids.Select(id => all.First(one => one.Id == id))];
+            if (starting.Length < 2)
+            {
+                ServeNext(starting, []);
+                return;
+            }
+
+            turn.Earlier.PipeTo(NextReply);
+            Await<ServedContainer[]>(
+                "earlier requests", served => ServeNext(starting, served), _ => ServeNext([], []), _options.StartProbe);
         }
+    }
+
+    /// <summary>
+    /// Containers nearly always ask in the order in which their starts advance. That is no proof, so one of several
+    /// gets the address by its name alone, and its join says who holds it.
+    /// </summary>
+    private void ServeNext(EngineContainer[] starting, ServedContainer[] served)
+    {
+        if (starting.FirstOrDefault(one => !served.Contains(new(request.PoolId, one.Id))) is not { } next)
+        {
+            ForwardToMesh("");
+            return;
+        }
+
+        turn.End(new(request.PoolId, next.Id));
+        ForwardToMesh(starting.Length == 1 ? next.Id : "", next.Name);
     }
 
     /// <summary>The new containers that need an address on the network; none unless one has a predecessor.</summary>

@@ -19,6 +19,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private MeshView? _view;
     private bool _isEngineConnected;
     private EngineProbe? _probe;
+    private AddressTurn? _lastTurn;
 
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
     private object? _meshState;
@@ -144,8 +145,10 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     {
         IActorRef caller = Sender;
         EngineProbe? probe = _isEngineConnected ? null : Probe();
+        AddressTurn turn = new(_lastTurn);
+        _lastTurn = turn;
         Context.ActorOf(PropsFactory.Create(
-            () => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller, probe)));
+            () => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller, probe, turn)));
     }
 
     private EngineProbe Probe()

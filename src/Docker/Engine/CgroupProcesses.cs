@@ -61,7 +61,12 @@ public sealed partial class CgroupProcesses
     public async Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        return MountedRoots.Find(Lines(Path.Combine(_options.ProcRoot, "self", "mountinfo")), containerIds);
+        string[] mounts = Lines(Path.Combine(_options.ProcRoot, "self", "mountinfo"));
+        return [.. MountedRoots.Find(mounts, containerIds).OrderBy(PlaceOf)];
+
+        int PlaceOf(string id) => ProcessIn(Guess(id), id) is > 0 and var process
+            ? MountedRoots.PlaceOfNamespace(mounts, NetworkOf(process.ToString(CultureInfo.InvariantCulture)))
+            : mounts.Length;
     }
 
     public bool IsRunning(int process) => NetworkOf(process.ToString(CultureInfo.InvariantCulture)).Length != 0;

@@ -6,36 +6,47 @@ namespace MeshNet.Docker.Engine;
 /// </summary>
 internal static class MountedRoots
 {
+    private const int RootField = 3;
     private const int MountPointField = 4;
     private const string Merged = "merged";
 
     /// <summary>Filters out containers that are not mounted, provided that the engine's mounts are visible.</summary>
     /// <param name="mounts">Lines of <c>mountinfo</c>.</param>
+    /// <returns>In the order in which they were mounted.</returns>
     public static ImmutableArray<string> Find(IReadOnlyList<string> mounts, ImmutableArray<string> containerIds)
     {
-        HashSet<string> mounted = new(StringComparer.Ordinal);
+        Dictionary<string, int> mounted = new(StringComparer.Ordinal);
         SortedSet<string> databases = new(StringComparer.Ordinal);
         SortedSet<string> roots = new(StringComparer.Ordinal);
         foreach (string[] point in mounts.Select(line => line.Split(' ').ElementAtOrDefault(MountPointField)?.Split('/') ?? []))
         {
             if (point is [.., var driver, var mount, Merged])
             {
-                mounted.Add(mount);
+                mounted.TryAdd(mount, mounted.Count);
                 databases.Add(string.Join('/', [.. point[..^3], "image", driver, "layerdb", "mounts"]));
             }
             else if (point is [.., "rootfs", _, var container])
             {
-                mounted.Add(container);
+                mounted.TryAdd(container, mounted.Count);
                 roots.Add(string.Join('/', point[..^3]));
             }
         }
 
         bool IsUnmounted(string container) =>
-            databases.Any(database => MountOf($"{database}/{container}/mount-id") is { } mount && !mounted.Contains(mount))
+            databases.Any(database => MountOf($"{database}/{container}/mount-id") is { } mount && !mounted.ContainsKey(mount))
             || roots.Any(root => Directory.Exists($"{root}/containers/{container}"));
 
-        return [.. containerIds.Where(container => mounted.Contains(container) || !IsUnmounted(container))];
+        int PlaceOf(string container) => databases.Select(database => MountOf($"{database}/{container}/mount-id"))
+            .Append(container).Min(mount => mounted.GetValueOrDefault(mount ?? "", int.MaxValue));
+
+        return [.. containerIds.Where(id => mounted.ContainsKey(id) || !IsUnmounted(id)).OrderBy(PlaceOf)];
     }
+
+    /// <summary>Docker 28 mounts a container's network namespace just before it requests the address.</summary>
+    /// <param name="name">Such as <c>net:[4026532001]</c>.</param>
+    /// <returns>Its place among the mounts; after all of them if it is not mounted.</returns>
+    public static int PlaceOfNamespace(IReadOnlyList<string> mounts, string name) =>
+        mounts.TakeWhile(line => line.Split(' ').ElementAtOrDefault(RootField) != name).Count();
 
     private static string? MountOf(string file)
     {

@@ -67,6 +67,25 @@ public sealed class PluginAddressTests : PluginTestKit
     }
 
     [Fact]
+    public void Successors_that_start_together_get_their_names_addresses_in_turn()
+    {
+        MakeInside();
+        Answers[typeof(GetFormerContainers)] =
+            _ => new FormerContainers([]) { EngineNetworkId = EngineDemo, Names = ["api", "web"] };
+        Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo"));
+        Starting('c', "web");
+        Starting('d', "api");
+        Engine.Containers[0] = Engine.Containers[0] with { IsNewOrRemoved = true };
+        Engine.Containers[1] = Engine.Containers[1] with { IsNewOrRemoved = true };
+
+        Ask(new RequestAddress("pool", null, ForGateway: false));
+        Ask(new RequestAddress("pool", null, ForGateway: false));
+        ExpectMsg(Acknowledged.Instance);
+        ExpectMsg(Acknowledged.Instance);
+        Assert.Equal([("", "web"), ("", "api")], Questions<RequestAddress>().Select(one => (one.Container, one.Name)));
+    }
+
+    [Fact]
     public void An_engine_that_names_the_container_is_not_asked()
     {
         MakeInside();

@@ -20,7 +20,7 @@ public sealed class MountedRootsTests : IDisposable
         Keep("overlay2", Db, "22bb");
         Keep("overlay2", Stopped, "33cc");
         string[] mounts = ["broken", Line("/proc"), Line($"{_root}/overlay2/22bb/merged"), Line($"{_root}/overlay2/11aa/merged")];
-        Assert.Equal<string[]>([Web, Db], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
+        Assert.Equal<string[]>([Db, Web], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
     }
 
     [Fact]
@@ -28,12 +28,21 @@ public sealed class MountedRootsTests : IDisposable
     {
         Directory.CreateDirectory($"{_root}/containers/{Stopped}");
         string[] mounts = [Line($"{_root}/rootfs/overlayfs/{Db}"), Line($"{_root}/rootfs/overlayfs/{Web}")];
-        Assert.Equal<string[]>([Web, Db], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
+        Assert.Equal<string[]>([Db, Web], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
     }
 
     [Fact]
     public void A_driver_that_mounts_nothing_rules_out_nobody_whatever_others_mount() =>
         Assert.Equal<string[]>([Web, Db], [.. MountedRoots.Find([Line("/"), Line($"{_root}/podman/overlay/11aa/merged")], [Web, Db])]);
+
+    [Theory]
+    [InlineData("net:[7]", 1)]
+    [InlineData("net:[8]", 2)]
+    public void A_namespace_that_is_not_mounted_comes_last(string name, int place)
+    {
+        string[] mounts = [Line("/"), "40 35 0:4 net:[7] /run/docker/netns/ab rw - nsfs nsfs rw"];
+        Assert.Equal(place, MountedRoots.PlaceOfNamespace(mounts, name));
+    }
 
     private static string Line(string mountPoint) => $"36 35 0:32 / {mountPoint} rw,relatime shared:1 - overlay overlay rw";
 
