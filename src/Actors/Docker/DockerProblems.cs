@@ -158,5 +158,6 @@ public static class DockerProblems
         Remedy.None)
     {
         Help = "Containers on other hosts still use the network. Remove those containers first, and then the network.",
+        KeepsOnlyLatest = true,
     };
 }

@@ -63,7 +63,7 @@ public sealed class ProblemBoard
         {
             TimeSpan now = _clock.MonotonicClock;
             _notices.RemoveAll(known => now >= known.At + NoticeLifetime);
-            bool isNew = _notices.RemoveAll(known => known.Problem == notice) == 0;
+            bool isNew = _notices.RemoveAll(known => Repeats(notice, known.Problem)) == 0;
             _notices.Add((notice, now));
             _notices.RemoveRange(0, Math.Max(0, _notices.Count - NoticesMax));
             return isNew;
@@ -78,6 +78,9 @@ public sealed class ProblemBoard
             _notices.Clear();
         }
     }
+
+    private static bool Repeats(Problem notice, Problem known) => notice == known
+        || (notice.Type.KeepsOnlyLatest && (notice.Type.Code, notice.Subject) == (known.Type.Code, known.Subject));
 
     internal void Replace(ProblemReporter reporter, ImmutableArray<Problem> problems)
     {

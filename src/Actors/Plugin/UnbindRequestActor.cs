@@ -22,6 +22,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(50);
 
     private NetworkId? _open;
+    private string _name = "";
 
     protected override void Begin()
     {
@@ -31,7 +32,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     protected override void Fail(string reason)
     {
-        Context.System.EventStream.Publish(new Notice(DockerProblems.RemovalRefused.Raise("", reason)));
+        Context.System.EventStream.Publish(new Notice(DockerProblems.RemovalRefused.Raise(_name, reason)));
         End(new Refused(reason, RefusalCode.StepFailed));
     }
 
@@ -47,6 +48,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
             && view.Bindings.Values.Count(id => id == open.Id) == 1)
         {
             _open = open.Id;
+            _name = open.Record.Name;
         }
 
         // Of several hosts that remove the network at once, the last thus sees that none uses it.

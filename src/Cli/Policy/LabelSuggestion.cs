@@ -38,7 +38,7 @@ public static class LabelSuggestion
             .. replicas.Where(one => one.Incomplete).Select(one => $"{one.Container} has more peers than are recorded"),
             .. replicas.Where(one => one.Bypass is not null)
                 .Select(one => $"some connections of {one.Container} are not seen, because {one.Bypass}"),
-            all.Length == 0 ? "no connection is recorded, so these labels allow none" : null,
+            all.Length == 0 ? "no connection that needs a rule here is recorded" : null,
             List("left out, as it needs an entry for all ports", pings),
             List("refused, and left out", all.Where(row => !row.Allowed)),
             List("left out, as no rule names the sender", allowed.Where(row => row.Inbound && !SendersOf(row).Any())),

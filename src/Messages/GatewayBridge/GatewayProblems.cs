@@ -66,7 +66,7 @@ public static class GatewayProblems
     public static readonly ProblemType<string> Ipv6ForwardingOff = new(
         "ipv6-forwarding-off",
         Severity.Critical,
-        "{user}: IPv6 forwarding is off on this host; if it relies on router advertisements, set accept_ra=2 for that interface first",
+        "{user}: IPv6 forwarding is off on this host (an uplink that uses router advertisements needs accept_ra=2)",
         Remedy.Fix("sysctl -w net.ipv6.conf.all.forwarding=1"))
     {
         Help = "IPv6 egress and routed IPv6 networks need forwarding. A forwarding host ignores router advertisements unless `accept_ra` is 2.",

@@ -28,6 +28,9 @@ public abstract record ProblemType(string Code, Severity Severity, string Messag
     /// <summary>Another kind of event, such as <c>member-lost</c>, already tells when it begins and ends.</summary>
     public bool HasOwnEvent { get; init; }
 
+    /// <summary>A notice replaces the earlier one about its subject, even if the message differs.</summary>
+    public bool KeepsOnlyLatest { get; init; }
+
     /// <summary>For the reference page: the usual causes, and what to do where one command is not enough.</summary>
     public string Help { get; init; } = "";
 

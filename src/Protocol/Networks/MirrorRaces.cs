@@ -14,7 +14,7 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
     /// <summary>The recent mirrors, oldest first.</summary>
     private readonly List<Mirror> _mirrors = [];
 
-    /// <summary>The deadlines of the creations that have no pool yet.</summary>
+    /// <summary>The deadlines of the creations that have yet to request their pool.</summary>
     private readonly Queue<TimeSpan> _begun = [];
 
     public bool HasBegunCreation => _begun.Count > 0;
@@ -61,7 +61,7 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
         context.Outbox.Reply(request, IsAutomatic(asked.Pool) ? WithAnySubnet(racing) : WithSubnet(racing, asked.Pool));
     }
 
-    /// <summary>A creation has got its pool, or has been refused.</summary>
+    /// <summary>A creation has gone on to its pool request, or has been refused.</summary>
     public void End() => _begun.TryDequeue(out _);
 
     public bool MustWait(WithdrawMirrors asked) => Of(asked).Any(mirror => IsIdle(mirror) && !IsSure(mirror, asked));

@@ -1,3 +1,5 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Health;
 using MeshNet.Actors.Plugin;
 using MeshNet.Actors.Tests.Docker;
 
@@ -52,6 +54,18 @@ public sealed class PluginActorTests : PluginTestKit
         Ask(Join);
 
         Assert.Equal(PluginActor.NotInMesh, ExpectMsg<Refused>().Reason);
+    }
+
+    [Fact]
+    public void Refused_removals_leave_one_notice_for_each_network()
+    {
+        ProblemBoard board = ProblemBoard.Of(Sys);
+        Problem other = DockerProblems.RemovalRefused.Raise("back", "db uses it");
+        Problem latest = DockerProblems.RemovalRefused.Raise("front", "web uses it");
+        board.Announce(DockerProblems.RemovalRefused.Raise("front", "web and api use it"));
+        board.Announce(other);
+        board.Announce(latest);
+        Assert.Equal([other.Message, latest.Message], board.Notices.Select(notice => notice.Message));
     }
 
     [Fact]

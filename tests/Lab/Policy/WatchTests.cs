@@ -54,7 +54,7 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
                   meshnet.allow: 'from:web tcp/6379'
                   meshnet.egress: 'none'
               'proxy':  # on shop
-                # no connection is recorded, so these labels allow none
+                # no connection that needs a rule here is recorded
                 labels:
                   meshnet.allow: ''
                   meshnet.egress: 'none'

@@ -47,7 +47,7 @@ public sealed class LabelSuggestionTests
             ---
             services:
               'web':  # on x\u000ay: z
-                # no connection is recorded, so these labels allow none
+                # no connection that needs a rule here is recorded
                 labels:
                   meshnet.allow: ''
                   meshnet.egress: 'none'
