@@ -70,6 +70,11 @@ public sealed class PoolService(
             return;
         }
 
+        RequestNew(request, asked, range);
+    }
+
+    private void RequestNew(long request, RequestPool asked, Block? range)
+    {
         byte? size = asked.Pool.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(asked.Pool);
         _obtaining++;
         Make(LikelySubnet(size) ?? asked.Pool, Made, isUnnamed: true);
