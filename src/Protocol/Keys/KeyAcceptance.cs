@@ -3,7 +3,8 @@ using MeshNet.Protocol.Epochs;
 namespace MeshNet.Protocol.Keys;
 
 /// <summary>Decides whether this host accepts an announced key, and finds out if the mesh has left it out.</summary>
-internal sealed class KeyAcceptance(MeshContext context, KeyState keys, KeyMembers members, EpochService epochs)
+internal sealed class KeyAcceptance(
+    MeshContext context, KeyState keys, KeyMembers members, KeyHolders holders, EpochService epochs)
 {
     /// <summary>Two partitions that both rotated reject each other until one has the other's wrapped keys.</summary>
     private static readonly TimeSpan RejectTimeout = TimeSpan.FromSeconds(10);
@@ -52,7 +53,7 @@ internal sealed class KeyAcceptance(MeshContext context, KeyState keys, KeyMembe
     /// <param name="from">The host that has the reject's source address; null if that is not known.</param>
     public void NoteReject(NodeId? from)
     {
-        bool isOnlyMember = members.All.All(member => member == context.Self);
+        bool isOnlyMember = members.All.All(member => member == context.Self || holders.IsShutOut(member));
         if (isOnlyMember || members.IsConnected || MayBeFromLockedOutHost(from))
         {
             return;
@@ -82,12 +83,12 @@ internal sealed class KeyAcceptance(MeshContext context, KeyState keys, KeyMembe
         _rejectedSince = null;
     }
 
-    /// <summary>A host that this daemon has locked out is still probed, and rejects the new key.</summary>
+    /// <summary>A host that this daemon has locked or shut out is still probed, and rejects the new key.</summary>
     private bool MayBeFromLockedOutHost(NodeId? from)
     {
         if (from is { } sender && members.All.Contains(sender))
         {
-            return false;
+            return holders.IsShutOut(sender);
         }
 
         bool hasRotated = keys.InstalledAt > keys.StartedAt;

@@ -37,7 +37,7 @@ public sealed class KeyService
         _holders = new(context, _keys, _members);
         _automatic = new(context, _keys, _members, _holders);
         _steps = new(context, _keys, _members, _holders);
-        _acceptance = new(context, _keys, _members, epochs);
+        _acceptance = new(context, _keys, _members, _holders, epochs);
         _broadcaster = new(context, _members);
         _catchUp = new(context, _keys, _members, _holders);
         _restrictions = new(context, _members, _holders, epochs);
