@@ -1,22 +1,33 @@
 namespace MeshNet.Actors.Dns;
 
 /// <summary>The network namespace of one of this host's endpoints, and how its container resolves names.</summary>
-/// <param name="SandboxPath">The namespace's file (Docker's SandboxKey, or /proc/PID/ns/net); it may appear a little later.</param>
-/// <param name="EngineResolver">Whether Docker's resolver listens on 127.0.0.11, so that queries we cannot answer can be forwarded to it.</param>
+/// <param name="SandboxPath">
+/// The namespace's file (Docker's SandboxKey, or /proc/PID/ns/net); it may appear a little later.
+/// </param>
+/// <param name="EngineResolver">
+/// Whether Docker's resolver listens on 127.0.0.11, so that queries we cannot answer can be forwarded to it.
+/// </param>
 /// <param name="ResolverFile">
-/// The container's ResolvConfPath, a file on the host, if we must point it at 127.0.0.11 ourselves: it is rewritten in place and restored on release. Never a path
-/// through /proc/PID/root: the container could point its symlinks anywhere.
+/// The container's ResolvConfPath, a file on the host, if we must point it at 127.0.0.11 ourselves: it is rewritten in
+/// place and restored on release. Never a path through /proc/PID/root: the container could point its symlinks anywhere.
 /// </param>
 public sealed record EndpointSandbox(
     EndpointId Endpoint, NetworkId Network, string SandboxPath, bool EngineResolver, string? ResolverFile = null)
 {
-    /// <summary>The file is bind-mounted from elsewhere, not created by the engine for this container, so it is never written.</summary>
+    /// <summary>
+    /// The file is bind-mounted from elsewhere, not created by the engine for this container, so it is never written.
+    /// </summary>
     public bool IsResolverFileForeign { get; init; }
 
-    /// <summary>The container's <c>--dns</c> servers, saved for a daemon that restarts while the engine is down.</summary>
+    /// <summary>
+    /// The container's <c>--dns</c> servers, saved for a daemon that restarts while the engine is down.
+    /// </summary>
     public ImmutableArray<IPAddress> Servers { get; init; } = [];
 
-    /// <summary>The container is also on networks outside the mesh. Saved so that a restarted daemon does not answer for their names.</summary>
+    /// <summary>
+    /// The container is also on networks outside the mesh. Saved so that a restarted daemon does not answer for their
+    /// names.
+    /// </summary>
     public bool HasLocalNetworks { get; init; }
 
     /// <summary>The engine has yet to report on the container, so the two values above are not known.</summary>
