@@ -23,6 +23,8 @@ public sealed class Subnets(MeshContext context)
 
     private AutomaticSubnets Automatic => field ??= new(context, Obstacle);
 
+    public static bool IsAutomatic(string subnet) => subnet.Length == 0 || SizeAlone(subnet) is not null;
+
     /// <summary>Docker's way to ask for an automatic subnet of a given size: <c>--subnet 0.0.0.0/26</c>.</summary>
     /// <returns>The prefix length; null for any other text.</returns>
     public static byte? SizeAlone(string text) => Block.TryParse(text, out Block subnet) && subnet.Start == 0 ? subnet.PrefixLength : null;

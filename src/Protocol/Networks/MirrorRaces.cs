@@ -58,7 +58,8 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
     {
         _begun.Enqueue(Deadline);
         Mirror[] racing = [.. _mirrors.Where(one => !one.IsCreated || context.Now < one.CreatedAt + s_reordering)];
-        context.Outbox.Reply(request, IsAutomatic(asked.Pool) ? WithAnySubnet(racing) : WithSubnet(racing, asked.Pool));
+        bool isAutomatic = Subnets.IsAutomatic(asked.Pool);
+        context.Outbox.Reply(request, isAutomatic ? WithAnySubnet(racing) : WithSubnet(racing, asked.Pool));
     }
 
     /// <summary>A creation has gone on to its pool request, or has been refused.</summary>
@@ -68,7 +69,7 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
 
     public void Withdraw(long request, WithdrawMirrors asked)
     {
-        if (!IsAutomatic(asked.Pool) && Of(asked).FirstOrDefault(mirror => !mirror.IsCreated) is { } own)
+        if (!Subnets.IsAutomatic(asked.Pool) && Of(asked).FirstOrDefault(mirror => !mirror.IsCreated) is { } own)
         {
             // Of two creations with one subnet, the first was not the mirror's, or the engine would have answered.
             End();
@@ -97,8 +98,6 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
             End();
         }
     }
-
-    private static bool IsAutomatic(string pool) => pool.Length == 0 || Subnets.SizeAlone(pool) is not null;
 
     /// <summary>The first request for a mirror's subnet is served as the mirror's, whoever sent it.</summary>
     private static RacingMirrors WithSubnet(Mirror[] racing, string pool)

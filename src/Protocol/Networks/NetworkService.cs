@@ -259,6 +259,7 @@ public sealed class NetworkService(
             return;
         }
 
+        pool = pool with { IsAutomatic = !asked.LeavesOutIpv4 && Subnets.IsAutomatic(asked.Subnet) };
         Draft(request, pool, asked.Internal, asked.Options, asked.Auxiliary, draft =>
         {
             NetworkTraits traits = asked.Subnet.Length > 0 ? NetworkTraits.GatewayLeftOut : NetworkTraits.None;
