@@ -48,7 +48,8 @@ public sealed class AbsentPlugin : IAsyncDisposable
         {
             system.Dispose();
             log.Dispose();
-            throw new CliException($"{taken.Message} If systemd holds the socket: 'systemctl disable --now meshnet.socket meshnet.service', then run 'meshnet reset' again");
+            throw new CliException(
+                $"{taken.Message} If systemd holds the socket, first run '{SystemdUnits.StopCommand}'");
         }
     }
 

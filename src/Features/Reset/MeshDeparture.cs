@@ -21,17 +21,18 @@ public sealed class MeshDeparture(
     {
         using Process? started = DaemonProcess.IsRunning(settings.StateDirectory) ? null : DaemonProcess.Start(daemonArguments);
         using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, OwnSocket.Name));
-        string name = "NAME";
+        StatusReport? status = null;
         try
         {
             EndpointRow[] own = await RetryAsync(
                 async limit =>
                 {
-                    name = (await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, limit).ConfigureAwait(false)).Node is { Length: > 0 } node ? node : name;
+                    status = await ReadStatusAsync(daemon, limit).ConfigureAwait(false);
                     return await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, limit).ConfigureAwait(false);
                 },
                 cancellation).ConfigureAwait(false);
-            await ReleaseAsync(daemon, [.. own.Where(endpoint => endpoint.Node == name)], cancellation).ConfigureAwait(false);
+            EndpointRow[] local = [.. own.Where(endpoint => endpoint.Node == status!.Node)];
+            await ReleaseAsync(daemon, local, cancellation).ConfigureAwait(false);
             Answer left = await RetryAsync(limit => LeaveAsync(daemon, limit), cancellation).ConfigureAwait(false);
 
             // The further lines are about networks that the reset removes.
@@ -39,6 +40,8 @@ public sealed class MeshDeparture(
         }
         catch (CliException failure)
         {
+            // A replacement may have this host's name by now, so the command has its id.
+            string name = status is { NodeId.Length: > 0 } ? status.NodeId : "NAME";
             output.WriteLine($"this host could not leave its mesh ({failure.Message})");
             output.WriteLine($"after the reset, run this on another host: {ShellCommand.Of($"meshnet node rm {name} --assert-off")}");
         }
@@ -53,9 +56,17 @@ public sealed class MeshDeparture(
         }
     }
 
+    private static Task<StatusReport> ReadStatusAsync(DaemonClient daemon, CancellationToken cancellation) =>
+        daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
+
     /// <summary>Containers that still use the mesh by now are attached by label, unknown to Docker.</summary>
     private static async Task<Answer> LeaveAsync(DaemonClient daemon, CancellationToken cancellation)
     {
+        if (await ReadStatusAsync(daemon, cancellation).ConfigureAwait(false) is { State: HostState.Removed })
+        {
+            return new("this host was removed from its mesh already");
+        }
+
         try
         {
             return await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);

@@ -47,6 +47,11 @@ public static class ResetCommand
             await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation).ConfigureAwait(false);
         }
 
+        if (SystemdUnits.Stop(settings.PluginSocket) is { } stopped)
+        {
+            output.WriteLine(stopped);
+        }
+
         if (await DaemonProcess.EndAsync(settings.StateDirectory, cancellation).ConfigureAwait(false) is { } ended)
         {
             output.WriteLine(ended);
@@ -68,7 +73,7 @@ public static class ResetCommand
 
         output.WriteLine(networks.HasLeftovers
             ? "done: MeshNet's state is gone, but Docker may still have networks that need it, as said above"
-            : "done: only MeshNet's program and its settings are left on this host");
+            : "done: MeshNet's networks, kernel objects and state are gone from this host");
     }
 
     private static async Task<ResetReport> RemoveNetworksAsync(
