@@ -134,9 +134,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         return context.Admissions.IsOn && departed.Length > 0 ? tokens.LockOutDeparted(departed) : null;
     }
 
+    private string TitleOf(RemovalTarget target) =>
+        target.Name == context.Table.NameOf(context.Self) ? $"the former {target.Name}" : target.Name;
+
     private List<string> DescribeDeparted(RemovalTarget target)
     {
-        string name = target.Name == context.Table.NameOf(context.Self) ? $"the former {target.Name}" : target.Name;
+        string name = TitleOf(target);
         string left = $"{name} has left the mesh already";
         if (!context.Admissions.IsOn)
         {
@@ -255,12 +258,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         string successor = context.Table.NameOf(context.Epochs.SuccessorOf(removal));
         if (logs.IsSettled(target.Node))
         {
-            return $"{target.Name} was removed, and {successor} has taken over its addresses and networks";
+            return $"{TitleOf(target)} was removed, and {successor} has taken over its addresses and networks";
         }
 
         string[] missing = [.. orphans.WaitsFor(removal)];
         string when = missing.Length == 0 ? "" : $" after {string.Join(", ", missing)}";
-        return $"{target.Name} was removed; {successor} takes over its addresses and networks{when}";
+        return $"{TitleOf(target)} was removed; {successor} takes over its addresses and networks{when}";
     }
 
     private IEnumerable<string> Admitted(RemovalTarget target) =>

@@ -45,7 +45,8 @@ public sealed class RemovalAdviceTests
         Run(mesh, new(["host3"], AssertOff: true));
         mesh.Describe(0, record => record with { Name = "host3" });
 
-        Assert.StartsWith("host3 was removed", Run(mesh, new(["host3"], AssertOff: true) { IsReplacement = true }));
+        Assert.StartsWith(
+            "the former host3 was removed", Run(mesh, new(["host3"], AssertOff: true) { IsReplacement = true }));
     }
 
     [Fact]
