@@ -162,7 +162,9 @@ public static class StatusCommand
         }
 
         Line("docker", status.Docker);
-        foreach (string notice in status.Notices)
+        IEnumerable<string> notices =
+            status.NoticeDetails.IsEmpty ? status.Notices : status.NoticeDetails.Select(notice => $"{notice}");
+        foreach (string notice in notices)
         {
             Line("notice", notice);
         }

@@ -30,7 +30,7 @@ public static class GatewayProblems
         "single-interface-host-outdated",
         Severity.Notice,
         "{host} runs a version before 0.5.0, so its containers on network {network} have two interfaces",
-        Remedy.Steps("Upgrade {host}, and restart those containers"))
+        Remedy.Steps("upgrade {host}, and restart those containers"))
     {
         Help = "Such a host ignores the option `single-interface`. Its containers still reach all others.",
     };

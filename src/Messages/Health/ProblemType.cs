@@ -93,6 +93,11 @@ public sealed record Problem(ProblemType Type, string Subject, string Message, s
     public Problem AsNotice() => this with { Type = Type with { Severity = Severity.Notice } };
 
     /// <summary>The message with its remedy, as one line of <c>meshnet status</c>.</summary>
-    public override string ToString() =>
-        Type.MessageHasAdvice || Remedy.Length == 0 ? Message : $"{Message}: {(Type.Remedy.Inspects ? "to see more, " : "")}run '{Remedy}'";
+    public override string ToString() => this switch
+    {
+        { Type.MessageHasAdvice: true } or { Remedy: "", Advice: "" } => Message,
+        { Remedy: "" } => $"{Message}: {Advice}",
+        { Type.Remedy.Inspects: true } => $"{Message}: to see more, run '{Remedy}'",
+        _ => $"{Message}: run '{Remedy}'",
+    };
 }

@@ -51,4 +51,10 @@ public sealed class ProblemRegistryTests
         Assert.True(type.Remedy != Remedy.None || type.Severity == Severity.Notice, $"{type.Code} has no remedy");
         Assert.True(type.Help.EndsWith('.') || !type.Remedy.Inspects || type.Remedy.Advice.Length > 0, $"{type.Code} does not say what to do");
     });
+
+    [Fact]
+    public void Status_prints_a_remedy_that_is_no_command() => Assert.EndsWith(
+        "have two interfaces: upgrade old, and restart those containers",
+        $"{GatewayProblems.OldHost.Raise("old", ("old", "shop"))}",
+        StringComparison.Ordinal);
 }
