@@ -2,6 +2,10 @@ namespace MeshNet.Actors.Docker;
 
 public static class DockerProblems
 {
+    /// <summary>Such a network still works on the host, so this refusal is only a notice.</summary>
+    public const string NeedsIpv4 = "does not support IPv6-only networks (Docker 28 does): containers here can join "
+        + "with the label meshnet.network";
+
     public static readonly ProblemType<string> Unreachable = new(
         "docker-unreachable", Severity.Critical, "docker: {error}", Remedy.Inspect("systemctl status docker"))
     {

@@ -136,8 +136,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         VersionResponse version = NotNull(await engine.System.GetVersionAsync(cancellationToken));
         if (!Version.TryParse(version.APIVersion, out Version? known) || known < s_leavesOutIpv4)
         {
-            throw new EngineException(
-                EngineFault.Refused, $"Docker {version.Version} does not support IPv6-only networks (Docker 28 does): containers here can join with the label meshnet.network");
+            throw new EngineException(EngineFault.Refused, $"Docker {version.Version} {DockerProblems.NeedsIpv4}");
         }
     }
 

@@ -19,6 +19,7 @@ public sealed class Ipv6AloneTests : IAsyncLifetime
         _ = (await node1.CreateNetwork("six", "--ipv4=false", "--ipv6", "--subnet", "fd00:66::/64")).Output;
         await Eventually.Prints(
             "the old engine's refusal", () => node2.MeshNet("status"), shown => shown.Contains("containers here can join with the label meshnet.network"));
+        await Eventually.Prints("that is no problem", () => node2.MeshNet("status", "--check"), _ => true);
         await Eventually.Becomes("the network on the other new engine", node3.Networks, networks => networks.Contains("six"));
         await node1.RunIdle("web", "--network", "six");
         await node2.RunIdle("labelled", "--network", "none", "--label", "meshnet.network=six", "--label", "meshnet.ip=fd00:66::9");

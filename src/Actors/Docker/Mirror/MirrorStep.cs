@@ -22,6 +22,8 @@ public abstract record MirrorStep
     internal Problem Failure(string reason, EngineNetwork? foreign) => this switch
     {
         Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(Name, (network: Name, driver: other.Driver, id: ShortId(other), word: ShellCommand.Word(Name))),
+        Create when reason.Contains(DockerProblems.NeedsIpv4, StringComparison.Ordinal) =>
+            DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)).AsNotice(),
         Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
         Evict(var engine, var cause, _) => DockerProblems.NetworkNotEvicted.Raise(Name, (cause, error: reason, id: ShortId(engine))),
         Discard(var engine, var conflict) =>
