@@ -76,7 +76,7 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
     public async Task<string> RemoveAsync(string name, CancellationToken cancellation)
     {
         name = name.ToLowerInvariant();
-        await mesh.AskAsync<EdgeRecord>(new RemoveEdge(name), cancellation).ConfigureAwait(false);
+        EdgeRecord edge = await mesh.AskAsync<EdgeRecord>(new RemoveEdge(name), cancellation).ConfigureAwait(false);
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         EdgesStatus own = await AskAsync(new AwaitEdges(view), cancellation).ConfigureAwait(false);
         KeyReport report = await PollAsync<KeyReport>(GetKeyReport.Instance, one => Lag(one) is null, cancellation)
@@ -87,10 +87,26 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
         }
 
         return own.Errors.IsEmpty
-            ? $"removed edge {name}. On its server, run 'systemctl disable --now wg-quick@{name}'"
+            ? $"removed edge {name}. On its server, run 'systemctl disable --now wg-quick@{name}', and delete "
+                + $"/etc/wireguard/{name}.conf and {name}.key{AdviceForClients(edge, view)}"
             : $"removed edge {name}, but: {KernelResult.Summary("; ", own.Errors)}";
 
         Problem? Lag(KeyReport known) => known.Unconfirmed.FirstOrDefault(problem => problem.Subject == $"edge {name}");
+    }
+
+    /// <summary>Only a client's own file has its endpoint, so the mesh knows just the hosts.</summary>
+    private static string AdviceForClients(EdgeRecord edge, MeshView view)
+    {
+        string[] hosts =
+        [
+            .. from host in view.Nodes
+               where view.AttributeOf(host.Key, EdgeMembers.ClientsAttribute(edge)).Length > 0
+               select host.Value.Name,
+        ];
+        return hosts.Length == 0
+            ? ""
+            : $". Clients of {Printable.List(hosts)} that connect through it are cut off: remove them, and add them "
+                + "again with another --endpoint";
     }
 
     private static SeedName ReadAddress(string text) => SeedName.Parse(text.ToLowerInvariant()) switch

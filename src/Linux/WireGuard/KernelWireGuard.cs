@@ -34,7 +34,8 @@ public sealed class KernelWireGuard(string? moduleIndex = null) : IWireGuard
         catch (IOException refusal)
         {
             return "this host's kernel has no WireGuard. Boot one that has it, as Linux has since 5.6 (try 'modprobe wireguard'), or install the program "
-                + $"wireguard-go and set meshnet.overlay.wireguard = go ({refusal.Message})";
+                + "wireguard-go, set meshnet.overlay.wireguard = go in /etc/meshnet/meshnet.conf, and restart the "
+                + $"daemon ({refusal.Message})";
         }
     }
 
