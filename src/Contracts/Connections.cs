@@ -23,6 +23,9 @@ public sealed record ContainerAccess(
     bool Watched,
     ImmutableArray<ConnectionRow> Connections)
 {
+    /// <summary>Its Compose project; empty if it has none.</summary>
+    public string Project { get; init; } = "";
+
     /// <summary>What it accepts, as in the label <c>meshnet.allow</c>; null for everything.</summary>
     public string? Allow { get; init; }
 
@@ -64,4 +67,8 @@ public sealed record ConnectionRow(
 /// <param name="Egress">The value of <c>meshnet.egress</c>.</param>
 /// <param name="Notes">What to check before using them.</param>
 public sealed record SuggestedLabels(
-    string Service, string Networks, string Allow, string Egress, ImmutableArray<string> Notes);
+    string Service, string Networks, string Allow, string Egress, ImmutableArray<string> Notes)
+{
+    /// <summary>Its Compose project; empty if it has none.</summary>
+    public string Project { get; init; } = "";
+}

@@ -1,6 +1,7 @@
 using System.Text;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
 
@@ -13,7 +14,10 @@ namespace MeshNet.Actors.Docker;
 internal sealed class BootLabels
 {
     private static readonly string[] s_kept =
-        [EgressList.Label, WatchLabel.Name, WatchLabel.ComposeService, EngineNames.ServiceLabel, EngineNames.VipLabel];
+    [
+        EgressList.Label, WatchLabel.Name, ComposeNames.ProjectLabel, ComposeNames.ServiceLabel,
+        EngineNames.ServiceLabel, EngineNames.VipLabel,
+    ];
 
     private readonly IDurableStore _store;
     private readonly SortedDictionary<string, ImmutableSortedDictionary<string, string>> _byId =

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker;
@@ -78,15 +79,17 @@ public sealed record LocalContainer(
     public ConnectionOwner AsOwner => new(Name, Service, string.Join(',', Networks.Select(one => one.Name)), IsWatched)
     {
         ExitList = IsWatched && Egress.Rules.Any(rule => rule.Exits.Length > 0) ? $"{Egress}" : "",
+        Project = Labels?.Project ?? "",
     };
 }
 
 /// <summary>The labels that concern a container's outbound traffic.</summary>
-public sealed record AccessLabels(EgressList? Egress, bool IsWatched)
+public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Project)
 {
     public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels) => new(
         labels.TryGetValue(EgressList.Label, out string? text) ? EgressList.Parse(text) : null,
-        WatchLabel.Read(labels) == true);
+        WatchLabel.Read(labels) == true,
+        labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""));
 }
 
 /// <summary>Reads containers' network namespaces.</summary>

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker;
@@ -134,6 +135,6 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)
     {
         Labels = AccessLabels.Of(labels);
-        LabelledService = labels.GetValueOrDefault(WatchLabel.ComposeService) ?? labels.Services().FirstOrDefault();
+        LabelledService = labels.GetValueOrDefault(ComposeNames.ServiceLabel) ?? labels.Services().FirstOrDefault();
     }
 }

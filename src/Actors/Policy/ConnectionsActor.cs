@@ -5,6 +5,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
 
@@ -16,6 +17,10 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     /// <summary>The host attribute that is set while a host has a history, or containers that can add to it.</summary>
     public const string HasHistory = "connections";
 
+    /// <summary>The value of <see cref="HasHistory"/> on a host that refuses nothing.</summary>
+    public const string DryRun = "dry-run";
+
+    private static readonly TimeSpan s_dropNoticeTime = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
 
     private readonly IPolicyCounters _counters;
@@ -129,7 +134,8 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
         Array.ForEach(counted, network => _inbound.TryAdd(network.Id, new(_counters, _time, network)));
 
         bool hasAny = counted.Length > 0 || _history.All.Count > 0 || _containers.All.Any(one => one.NeedsRules);
-        string value = hasAny ? "true" : "";
+        string mode = _isDryRun ? DryRun : "true";
+        string value = hasAny ? mode : "";
         if (_view is { } view && view.Nodes.ContainsKey(view.Self) && view.AttributeOf(view.Self, HasHistory) != value)
         {
             // If the mesh refuses, the next pass tries again.
@@ -148,12 +154,22 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
         [
             unenforced.Length > 0 ? PolicyProblems.DryRun.Raise("", Printable.List(unenforced)) : null,
             _error is null ? null : PolicyProblems.NotRecorded.Raise("", _error),
+            RecentDrops() is [_, ..] drops ? EgressProblems.ExitDrops.Raise("", Printable.List(drops)) : null,
         ];
         IEnumerable<NetworkRecord> networks =
             _containers.All.SelectMany(one => one.Networks).DistinctBy(one => one.Name);
         _problems.Report(problems.OfType<Problem>().Concat(networks.SelectMany(LabelChecks.OfNetwork)));
         _error = null;
     }
+
+    private string[] RecentDrops() =>
+    [
+        .. _history.All.Where(one => one.Outcome == ConnectionOutcome.Dropped)
+            .Where(one => _time.Now - one.Last < s_dropNoticeTime)
+            .Select(one => one.What)
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
 
     private IEnumerable<string> Restricted() => _own.All.Where(HasPolicy)
         .Select(own => own.Endpoint.Title)

@@ -69,7 +69,10 @@ internal sealed class InboundRecorder(IPolicyCounters counters, ITimeProvider ti
     }
 
     private ConnectionOwner OwnerOf(EndpointView target) =>
-        new(target.Title, WatchLabel.ServiceOf(target), Network.Record.Name, WatchLabel.IsOn(target));
+        new(target.Title, WatchLabel.ServiceOf(target), Network.Record.Name, WatchLabel.IsOn(target))
+        {
+            Project = target.Record.Labels.Decode().GetValueOrDefault(ComposeNames.ProjectLabel, ""),
+        };
 
     private ConnectionRecord RecordOf(InboundCount one, ConnectionOwner owner) =>
         new(owner, ConnectionDirection.Inbound, one.Outcome, $"{one.From}", one.What, one.Packets, time.Now - one.Age)

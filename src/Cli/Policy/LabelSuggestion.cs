@@ -15,9 +15,9 @@ public static class LabelSuggestion
     [
         .. containers.Where(one => one.Watched)
             .Select(one => one with { Service = Lasting(one.Service) })
-            .GroupBy(one => (one.Service, one.Networks))
+            .GroupBy(one => (one.Project, one.Service, one.Networks))
             .Select(same => OfService([.. same]))
-            .OrderBy(one => $"{one.Service} {one.Networks}", StringComparer.Ordinal),
+            .OrderBy(one => $"{one.Project} {one.Service} {one.Networks}", StringComparer.Ordinal),
     ];
 
     private static string Lasting(string name) =>
@@ -47,13 +47,15 @@ public static class LabelSuggestion
             EgressList.Parse(egress).Error is { } error ? $"shorten {EgressList.Label} with wildcards: {error}" : null,
         ];
         string list = egress.Length > 0 ? egress : $"{EgressList.None}";
-        return new(replicas[0].Service, replicas[0].Networks, allow, list, [.. notes.OfType<string>()]);
+        return new(replicas[0].Service, replicas[0].Networks, allow, list, [.. notes.OfType<string>()])
+        {
+            Project = replicas[0].Project,
+        };
     }
 
-    /// <summary>An alias can be any text. One with a comma or a blank would add rules of its own.</summary>
     private static IEnumerable<string> SendersOf(ConnectionRow row) =>
         from name in row.Names
-        where name.Length > 0 && Lasting(name) == name && !name.Any(one => one == ',' || char.IsWhiteSpace(one))
+        where AllowLabel.CanName(name) && Lasting(name) == name
         select $"from:{name}";
 
     /// <summary>A name can neither open a private address nor have an exit host, so those keep their form.</summary>

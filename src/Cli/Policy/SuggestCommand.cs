@@ -13,16 +13,29 @@ public static class SuggestCommand
     public static Command Create(CliContext context)
     {
         Option<string> network = new("--network") { Description = "Only the services on this network" };
-        Command command = new("suggest", Summary) { network, context.Json };
+        Option<string> project = new("--project", "-p") { Description = "Only the services of this Compose project" };
+        Command command = new("suggest", Summary) { project, network, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
             ConnectionReport report = await daemon
                 .GetAsync("/meshnet/survey/connections", ModelJson.Default.ConnectionReport, cancellation)
                 .ConfigureAwait(false);
-            string? only = parsed.GetValue(network);
-            SuggestedLabels[] services = LabelSuggestion.Of(
-                report.Containers.Where(one => only is null || one.Networks.Split(',').Contains(only)));
+            IEnumerable<ContainerAccess> containers = report.Containers;
+            string scope = "";
+            if (parsed.GetValue(project) is { } name)
+            {
+                containers = containers.Where(one => name.Equals(one.Project, StringComparison.OrdinalIgnoreCase));
+                scope += $" of project {name}";
+            }
+
+            if (parsed.GetValue(network) is { } only)
+            {
+                containers = containers.Where(one => one.Networks.Split(',').Contains(only));
+                scope += $" on network {only}";
+            }
+
+            SuggestedLabels[] services = LabelSuggestion.Of(containers);
             context.Show(parsed, services, ModelJson.Sentences.SuggestedLabelsArray, output => Print(output, services));
             if (!report.SilentHosts.IsEmpty)
             {
@@ -32,25 +45,30 @@ public static class SuggestCommand
 
             if (services.Length == 0)
             {
-                throw new CliException($"no container{(only is null ? "" : $" on network {only}")} is watched: "
+                throw new CliException($"no container{scope} is watched: "
                     + "give each service the label meshnet.watch=true, and use the application");
             }
         }));
         return command;
     }
 
-    /// <summary>A YAML mapping takes a key once, so a second service of the same name begins a new document.</summary>
+    /// <summary>Each project has a YAML document. So has a second service of one name, as keys cannot repeat.</summary>
     public static void Print(TextWriter writer, SuggestedLabels[] services)
     {
         TextWriter output = TerminalWriter.Unwrapped(writer);
-        ILookup<int, SuggestedLabels> documents = services.GroupBy(one => one.Service)
+        ILookup<(string Project, int), SuggestedLabels> documents = services.GroupBy(one => (one.Project, one.Service))
             .SelectMany(same => same.Index())
-            .ToLookup(one => one.Index, one => one.Item);
-        foreach (IGrouping<int, SuggestedLabels> document in documents)
+            .ToLookup(one => (one.Item.Project, one.Index), one => one.Item);
+        foreach ((int index, IGrouping<(string Project, int), SuggestedLabels> document) in documents.Index())
         {
-            if (document.Key > 0)
+            if (index > 0)
             {
                 output.WriteLine("---");
+            }
+
+            if (documents.Count > 1 && document.Key.Project.Length > 0)
+            {
+                output.WriteLine(ShellCommand.Of($"# meshnet policy suggest --project {document.Key.Project}"));
             }
 
             output.WriteLine("services:");

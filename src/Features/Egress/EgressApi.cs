@@ -5,6 +5,7 @@ using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -88,7 +89,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         ExitHost? exit = isAllowed && container is { IsBypassed: false } ? route?.Exit : null;
         bool isUnlisted = container is not null && route is null;
         bool isDryRun = status.IsDryRun && isUnlisted && !isInternal;
-        string note = isDryRun ? " (its host is in a dry run, so the connection passes for now)" : "";
+        string note = isDryRun ? PolicyProblems.DryRunNote : "";
         if (container is { IsBypassed: false, Bypass: { } bypass })
         {
             note += $". But it can bypass the list, because {bypass}";

@@ -104,7 +104,9 @@ internal sealed class EgressTrace : IFeatureTrace
         }
 
         ConnectionCheck check = ConnectionCheck.Of(from, ends.To, ends.Port!, attempt, silence);
-        return TraceRun.Report(ends, [list, check.Step], [], check.Unverified);
+        TraceStep connection =
+            await EgressObstacles.ExplainAsync(hosts, ends, check.Step, answer.Exit).ConfigureAwait(false);
+        return TraceRun.Report(ends, [list, connection], [], check.Unverified);
     }
 
     private static bool IsIngress(MeshView view, IPAddress address, PortRange port)

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Policy;
@@ -23,7 +24,7 @@ public static class PolicyQuestion
         bool isOpen = policy.Of(called) is null;
         string name = TracePair.NameOf(called);
         string place = string.Create(CultureInfo.InvariantCulture, $"{wanted.Protocol}/{wanted.First}");
-        return new(
+        PolicyAnswer answer = new(
             network.Record.Name,
             TracePair.NameOf(caller),
             name,
@@ -31,12 +32,27 @@ public static class PolicyQuestion
             isOpen || rule is not null,
             rule is { } found ? $"{name} has the label {EngineNames.AllowLabel} with '{found}'"
                 : isOpen ? $"{name} allows all traffic"
-                : $"{Refusal(network, called, name)}. To allow it: 'docker rm -f {name}', then create it again with "
+                : $"{Refusal(network, called, name)}{Unmatched(policy, called)}. To allow it, create {name} again with "
                     + $"--label '{EngineNames.AllowLabel}={string.Join(", ", Allowing())}'");
+        bool isDryRun = view.AttributeOf(called.Owner, ConnectionsActor.HasHistory) == ConnectionsActor.DryRun;
+        return isDryRun && !answer.Allowed
+            ? answer with { DryRun = true, Reason = answer.Reason + PolicyProblems.DryRunNote }
+            : answer;
 
         AllowRule[] Allowing() =>
-            [.. called.Record.Allow ?? [], new(TracePair.NameOf(caller), wanted.Protocol, wanted.First)];
+            [.. called.Record.Allow ?? [], new(SenderName(caller), wanted.Protocol, wanted.First)];
     }
+
+    /// <summary>A service's name also covers its other replicas, and outlasts this container.</summary>
+    private static string SenderName(EndpointView caller)
+    {
+        string service = WatchLabel.ServiceOf(caller);
+        return AllowLabel.CanName(service) ? service : TracePair.NameOf(caller);
+    }
+
+    /// <summary>A mistyped sender is a valid rule, because that container may yet start.</summary>
+    private static string Unmatched(NetworkPolicy policy, EndpointView called) =>
+        policy.AbsentSenders(called) is [_, ..] names ? $" (not on the network now: {Printable.List(names)})" : "";
 
     private static string Refusal(NetworkView network, EndpointView called, string name) => called.Record.Allow switch
     {

@@ -65,6 +65,7 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         string host = TracePair.NameOf(view, view.Self);
         return new(host, owner.Name, owner.Service, owner.Networks, owner.IsWatched || allowed > 0, rows)
         {
+            Project = owner.Project,
             DryRun = egress.IsDryRun,
             Egress = owner.ExitList.Length > 0 ? owner.ExitList : null,
             Incomplete = allowed >= ConnectionHistory.RecordsPerContainerMax

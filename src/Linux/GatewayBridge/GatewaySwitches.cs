@@ -25,7 +25,8 @@ public static class GatewaySwitches
 
         if (carriesIpv6 && !IsForwardingIpv6(host))
         {
-            result.Failed(KernelObject.Setting, GatewayProblems.Ipv6ForwardingOff.Raise(GatewayLinks.FullName, GatewayLinks.FullName));
+            Problem problem = GatewayProblems.Ipv6ForwardingOff.Raise(GatewayLinks.FullName, "egress of containers");
+            result.Failed(KernelObject.Setting, problem);
         }
     }
 

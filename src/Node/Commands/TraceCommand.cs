@@ -109,7 +109,7 @@ public static class TraceCommand
         endpoint.Address,
         endpoint.Mac,
         container?.Interface ?? "",
-        container?.Mtu.ToString(CultureInfo.InvariantCulture) ?? "",
+        container is { Mtu: > 0 } ? container.Mtu.ToString(CultureInfo.InvariantCulture) : "",
         string.Join(", ", endpoint.Names),
     ];
 

@@ -59,6 +59,13 @@ public static class EgressProblems
         Help = "Start that host or its daemon. New connections then leave from it again.",
     };
 
+    public static readonly ProblemType<string> ExitDrops = new(
+        "exit-host-drops",
+        Severity.Notice,
+        "this exit host's firewall or routes dropped connections within the last five minutes ({ports})",
+        Remedy.Steps("unless you intend that, allow forwarding from mnt0 and mnt1. With firewalld, run 'firewall-cmd "
+            + "--permanent --zone=trusted --add-interface=mnt0 --add-interface=mnt1 && firewall-cmd --reload'"));
+
     public static readonly ProblemType<(string container, string destination, string reason)> Denied = new(
         "egress-denied",
         Severity.Critical,
@@ -92,6 +99,6 @@ public static class EgressProblems
     public static ImmutableArray<ProblemType> All =>
     [
         Invalid, NotEnforced, NamesFull, LabelsUnsaved, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced,
-        Denied, SavedRuleset,
+        ExitDrops, Denied, SavedRuleset,
     ];
 }

@@ -18,6 +18,10 @@ public static class AllowLabel
 
     private const string From = "from:";
 
+    /// <summary>An alias can be any text. A comma or a blank would add rules, and * means everybody.</summary>
+    public static bool CanName(string sender) =>
+        sender is not ("" or "*") && !sender.Any(one => one == ',' || char.IsWhiteSpace(one));
+
     /// <param name="text">The label's value; empty denies all.</param>
     /// <returns>The valid rules, and what is wrong with the others. A bad label fails closed: it allows less, never more.</returns>
     public static (ImmutableArray<AllowRule> Rules, string? Problem) Read(string text)

@@ -27,6 +27,9 @@ public sealed record ConnectionOwner(string Name, string Service, string Network
 {
     /// <summary>Its egress list if that names an exit host, which a suggestion must keep; otherwise empty.</summary>
     public string ExitList { get; init; } = "";
+
+    /// <summary>Its Compose project; empty if it has none.</summary>
+    public string Project { get; init; } = "";
 }
 
 /// <summary>The connections between a container and one peer on one port, under the names that they had then.</summary>
@@ -61,7 +64,11 @@ public sealed record ConnectionRecord(
     {
         WireReader reader = new(bytes);
         return new(
-            new(reader.Text(), reader.Text(), reader.Text(), reader.Boolean()) { ExitList = reader.Text() },
+            new(reader.Text(), reader.Text(), reader.Text(), reader.Boolean())
+            {
+                ExitList = reader.Text(),
+                Project = reader.Text(),
+            },
             (ConnectionDirection)reader.Byte(),
             (ConnectionOutcome)reader.Byte(),
             reader.Text(),
@@ -82,6 +89,7 @@ public sealed record ConnectionRecord(
         writer.Text(Owner.Networks);
         writer.Boolean(Owner.IsWatched);
         writer.Text(Owner.ExitList);
+        writer.Text(Owner.Project);
         writer.Byte((byte)Direction);
         writer.Byte((byte)Outcome);
         writer.Text(Peer);

@@ -50,6 +50,14 @@ public sealed class NetworkPolicy
         return null;
     }
 
+    /// <summary>The senders in an endpoint's rules that match no endpoint.</summary>
+    public string[] AbsentSenders(EndpointView endpoint) =>
+    [
+        .. (endpoint.Record.Allow ?? []).Where(rule => rule.From.Length > 0 && Named(rule).IsEmpty)
+            .Select(rule => rule.From)
+            .Distinct(),
+    ];
+
     private IEnumerable<AllowEntry> AllowEntries(AllowRule rule) => rule.From.Length == 0
         ? [new(MacAddress.Zero, rule.Protocol, rule.Port) { Further = rule.Further }]
         : Named(rule).Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port) { Further = rule.Further });

@@ -2,6 +2,8 @@ namespace MeshNet.Protocol.Policy;
 
 public static class PolicyProblems
 {
+    public const string DryRunNote = " (its host is in a dry run, so the connection passes for now)";
+
     public static readonly ProblemType<string> DryRun = new(
         "policy-dry-run",
         Severity.Warning,

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Protocol.Policy;
 
@@ -6,8 +7,6 @@ namespace MeshNet.Protocol.Policy;
 public static class WatchLabel
 {
     public const string Name = "meshnet.watch";
-
-    public const string ComposeService = "com.docker.compose.service";
 
     /// <returns>Null if the value is invalid.</returns>
     public static bool? Read(ImmutableSortedDictionary<string, string> labels) =>
@@ -25,7 +24,7 @@ public static class WatchLabel
     public static string ServiceOf(EndpointView endpoint)
     {
         EndpointRecord record = endpoint.Record;
-        string composed = record.Labels.Decode().GetValueOrDefault(ComposeService, "");
+        string composed = record.Labels.Decode().GetValueOrDefault(ComposeNames.ServiceLabel, "");
         return record.Aliases.Where(alias => alias != EndpointRecord.ShortId(record.ContainerId))
             .OrderBy(alias => !NameComparer.AreOne(alias, composed))
             .FirstOrDefault(record.Name);

@@ -53,7 +53,7 @@ public sealed class EgressActorTests : EngineTestKit
     public void A_connection_to_the_hosts_own_address_is_recorded_without_its_name(string address, string name)
     {
         IPAddress to = IPAddress.Parse(address);
-        LocalContainer web = new("c", "web", [], []) { Labels = new(null, true), Links = _host.FindLinks("", []) };
+        LocalContainer web = new("c", "web", [], []) { Labels = new(null, true, ""), Links = _host.FindLinks("", []) };
         EgressRecorder recorder = new(_kernel, Sys.Scheduler);
         recorder.Follow(new([web]));
         recorder.Note(web, new("shop.example", [to]));

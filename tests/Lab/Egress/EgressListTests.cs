@@ -132,6 +132,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
 
         string row = await Shows(Edge, $"meshnet policy ls | grep {Nat[Home].Name}", $"tcp/29 to {Outside}");
         Assert.DoesNotContain("tcp/80 ", row, StringComparison.Ordinal);
+        await Shows(Edge, "meshnet status", "[exit-host-drops]");
+        await Shows(Home, $"! meshnet trace sender {Outside}:29 2>&1", $"the firewall of {Nat[Edge].Name}");
     }
 
     [LongFact]
@@ -293,6 +295,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, $"meshnet trace trial {Outside}:80", "it works");
         await Shows(Edge, $"! meshnet policy explain trial {Outside}:80 2>&1", "dry run");
         await Shows(Edge, "meshnet status", "policy-dry-run");
+        await Serve(Edge, "closed", "--network", NatLab.Network, "-l", "meshnet.allow=81");
+        await Shows(Home, "! meshnet policy explain trial closed:80 2>&1", "dry run");
     }
 
     [LongFact]

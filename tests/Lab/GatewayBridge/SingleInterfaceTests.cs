@@ -113,6 +113,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         Assert.Equal("chat", (await Nat.Lab.Outside("curl", "-sS", "-m", "5", "http://[2001:db8:205::10]:8020")).Output);
         await Shows(Edge, "meshnet status", "container named listens on 80/tcp only at its address on network two");
         await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
+        await Shows(Edge, "! meshnet trace named [2001:db8:113::10]:80 2>&1", "[ipv6-without-egress]");
     }
 
     [Fact]

@@ -30,6 +30,7 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
         CommandResult explained = await Node2.MeshNet("policy", "explain", "other", "db", "5432");
         Assert.Equal(1, explained.ExitCode);
         Assert.Contains("--label 'meshnet.allow=from:shop tcp/5432, from:other tcp/5432'", explained.Stderr, StringComparison.Ordinal);
+        (await Node2.MeshNet("policy", "explain", "web1", "db", "80")).Complains("from:shop tcp/80'");
         CommandResult traced = await Node3.MeshNet("trace", "other", "db");
         Assert.Contains("db denies pings from other", traced.Stderr, StringComparison.Ordinal);
     }
@@ -38,10 +39,14 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
     public async Task A_container_with_a_label_is_closed_on_an_open_network_also_while_its_daemon_is_away()
     {
         await CreateNetworkEverywhere("demo");
-        await Serve(Node1, "db", "--network", "demo", "--label", "meshnet.allow=from:web");
+        await Serve(Node1, "db", "--network", "demo", "--label", "meshnet.allow=from:web, from:ohter");
         await Serve(Node2, "web", "--network", "demo");
         await Serve(Node3, "other", "--network", "demo");
         await Eventually.Prints("db is closed to other", () => Node3.MeshNet("policy", "ls", "--all"), text => text.Contains("from:web", StringComparison.Ordinal));
+        await Eventually.Prints(
+            "the mistyped sender is named",
+            () => Node3.Exec("sh", "-c", "! meshnet policy explain other db 80 2>&1"),
+            text => text.Contains("(not on the network now: ohter)", StringComparison.Ordinal));
 
         string address = await Node1.AddressOf("db", "demo");
         string other = await Node3.AddressOf("other", "demo");

@@ -45,8 +45,9 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await Lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
 
-        string labels =
-            await Eventually.Prints("all hosts answer", () => Node3.MeshNet("policy", "suggest"), _ => true);
+        string labels = await Eventually.Prints(
+            "all hosts answer", () => Node3.MeshNet("policy", "suggest", "--project", "shop"), _ => true);
+        (await Node3.MeshNet("policy", "suggest", "-p", "blog")).Complains("no container of project blog is watched");
         Assert.Equal("""
             services:
               'db':  # on shop

@@ -56,6 +56,18 @@ public sealed class LabelSuggestionTests
     }
 
     [Fact]
+    public void Each_project_has_a_document_of_its_own()
+    {
+        ContainerAccess blog = Web() with { Project = "blog" };
+        using StringWriter output = new();
+
+        SuggestCommand.Print(
+            output, LabelSuggestion.Of([blog, Web() with { Project = "app" }, blog with { Service = "cache" }]));
+
+        Assert.Matches("(?s)^#.* --project app\n.*'web'.*---\n#.* --project blog\n.*'cache'.*'web'", $"{output}");
+    }
+
+    [Fact]
     public void Names_that_docker_made_up_become_neither_rules_nor_services()
     {
         using StringWriter output = new();
