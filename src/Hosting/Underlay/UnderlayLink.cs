@@ -116,7 +116,8 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
             settings = settings with { Advertise = settings.Advertise?.AddressFamily == family ? settings.Advertise : null };
         }
 
-        UnderlayLink? link = Resume(advertise, last, settings, new UnderlayChoice([.. addresses], host.Network.SuggestOutsideVpn));
+        UnderlayChoice choice = new([.. addresses], host.Network.SuggestOutsideVpn);
+        UnderlayLink? link = Resume(advertise, last, settings, choice);
 
         // A firewall admits answers only to the address that packets leave from, which may be a temporary one (RFC 8981).
         IPAddress? leaving = host.SourceTo(HostNetwork.Anywhere(AddressFamily.InterNetworkV6))?.Address;
