@@ -12,7 +12,11 @@ internal static class ClientSteps
         Problem? fault = !client.IsConfigured ? TraceProblems.ClientNotConfigured.Raise(name, name)
             : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port: client.Port))
             : EndpointCheck.Port(half);
-        return TraceStep.Of(half.Node, name, $"WireGuard client {half.Own.Address}, connected from {client.Endpoint}", fault);
+
+        // NAT on the link to an edge hides the device's own address.
+        bool usesEdge = AddressText.EndPoint(client.Endpoint) is { } at && ReservedRange.EdgeLinks.Contains(at.Address);
+        string origin = usesEdge ? "through an edge" : $"from {client.Endpoint}";
+        return TraceStep.Of(half.Node, name, $"WireGuard client {half.Own.Address}, connected {origin}", fault);
     }
 
     /// <summary>No ping can be sent from the device, so the container's pings test both directions, and the policy is read from the replica.</summary>

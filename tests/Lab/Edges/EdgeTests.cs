@@ -152,6 +152,7 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
             () => Nat.Lab.Script("device", ["1", "phone", "run", "sh", "-c", "curl -sS -m 9 c4.wide/big | wc -c"]),
             bytes => bytes == $"{NatLab.BigFileBytes}",
             NatLab.Timeout);
+        Assert.Contains("connected through an edge", (await standby.MeshNet("trace", "phone", "c4")).Stdout);
         Assert.Contains($"Clients of {standby.Name} that", (await standby.MeshNet("edge", "rm", "cloud")).Output);
     }
 
