@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MeshNet.Cli;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Hosting.Configuration;
@@ -43,7 +44,8 @@ public sealed class MeshDeparture(
             // A replacement may have this host's name by now, so the command has its id.
             string name = status is { NodeId.Length: > 0 } ? status.NodeId : "NAME";
             output.WriteLine($"this host could not leave its mesh ({failure.Message})");
-            output.WriteLine($"after the reset, run this on another host: {ShellCommand.Of($"meshnet node rm {name} --assert-off")}");
+            string removal = ShellCommand.Of($"meshnet node rm {name} --assert-off");
+            TerminalWriter.Unwrapped(output).WriteLine($"after the reset, run this on another host: {removal}");
         }
         finally
         {
