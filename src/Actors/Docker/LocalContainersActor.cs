@@ -24,7 +24,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly TrackedEndpoints _endpoints = new();
-    private readonly HashSet<string> _searches = [];
+
+    /// <summary>The endpoints of each container whose process is being searched for, by container id.</summary>
+    private readonly Dictionary<string, ImmutableArray<EndpointId>> _searches = [];
     private ContainerTable _listed = ContainerTable.Empty;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;
@@ -193,13 +195,16 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void OnFound(Found found)
     {
-        _searches.Remove(found.ContainerId);
+        _searches.Remove(found.ContainerId, out ImmutableArray<EndpointId> waiting);
         if (found.Error is { } error)
         {
             _log.Warning("container {0}: its process cannot be found: {1}", found.ContainerId, error);
         }
 
-        foreach (TrackedEndpoint endpoint in _endpoints.All.Where(one => one.ContainerId == found.ContainerId))
+        // A search may outlast a restart of this actor.
+        IEnumerable<TrackedEndpoint> endpoints =
+            waiting.IsDefault ? [] : waiting.Select(_endpoints.Find).OfType<TrackedEndpoint>();
+        foreach (TrackedEndpoint endpoint in endpoints.Where(one => one.ContainerId == found.ContainerId))
         {
             endpoint.ProcessId = found.ProcessId;
         }
@@ -238,7 +243,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
                     || container.Links is { GatewayLink: not null, GatewayAddresses: [] };
             foreach (TrackedEndpoint endpoint in container.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
             {
-                FindProcess(endpoint, pass);
+                FindProcess(endpoint, container, pass);
                 if (isDue)
                 {
                     ReadSandbox(endpoint, container);
@@ -279,14 +284,19 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     }
 
     /// <summary>A search polls, so it begins during a start only if the first packets depend on it.</summary>
-    private void FindProcess(TrackedEndpoint endpoint, Pass pass)
+    private void FindProcess(TrackedEndpoint endpoint, LocalContainer container, Pass pass)
     {
         string id = endpoint.ContainerId;
         bool isDue = endpoint.ProcessId is null
             ? !endpoint.IsJoining || pass != Pass.Change || endpoint.Network.Mtu > 0 || endpoint.NeedsProcess
             : pass == Pass.Periodic && HasLostProcess(endpoint);
-        if (isDue && !endpoint.HasExited && id.Length > 0 && _searches.Add(id))
+        if (_searches.ContainsKey(id))
         {
+            _searches[id] = container.Endpoints;
+        }
+        else if (isDue && !endpoint.HasExited && id.Length > 0)
+        {
+            _searches.Add(id, container.Endpoints);
             Await(
                 _processes.FindAsync(id, CancellationToken.None),
                 process => new Found(id, process, null),
