@@ -70,14 +70,17 @@ public sealed class ProblemBoard
         }
     }
 
-    /// <summary>For a host that is out of its mesh: the notices were about that mesh, and their advice would be wrong in the next one.</summary>
-    public void ClearNotices()
+    /// <summary>Ends notices early, such as those whose subject no longer exists.</summary>
+    public void Withdraw(Predicate<Problem> isOver)
     {
         lock (_lock)
         {
-            _notices.Clear();
+            _notices.RemoveAll(known => isOver(known.Problem));
         }
     }
+
+    /// <summary>For a host that is out of its mesh: the notices were about that mesh, and their advice would be wrong in the next one.</summary>
+    public void ClearNotices() => Withdraw(_ => true);
 
     private static bool Repeats(Problem notice, Problem known) => notice == known
         || (notice.Type.KeepsOnlyLatest && (notice.Type.Code, notice.Subject) == (known.Type.Code, known.Subject));

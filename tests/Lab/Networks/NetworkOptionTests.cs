@@ -133,5 +133,10 @@ public sealed class NetworkOptionTests(DockerLab lab) : LabTest(lab)
         _ = (await Node1.Docker("network", "connect", "outside", "both")).Output;
         _ = (await Node1.Docker("start", "both")).Output;
         Assert.Contains("0.0.0.0:8081", (await Node1.Docker("port", "both")).Output);
+
+        _ = (await Node1.Docker("rm", "-f", "both")).Output;
+        _ = (await Node1.Docker("network", "rm", "inside")).Output;
+        await Eventually.Becomes(
+            "no notice", Node1.Status, text => !text.Contains("network inside ignores", StringComparison.Ordinal));
     }
 }

@@ -244,6 +244,8 @@ internal sealed class MirrorActor : WorkQueueActor
     private void Vanish(EngineEvent destroyed)
     {
         _mirror.Vanished(destroyed.NetworkId);
+        ProblemBoard.Of(Context.System).Withdraw(
+            notice => notice.Type == DockerProblems.Ignored && !_mirror.EngineHas(notice.Subject));
         if (destroyed.Driver != EngineNames.Driver)
         {
             PublishSubnets();

@@ -44,6 +44,8 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         .Concat(_redefinitions.Values.Select(waiting => waiting.Problem))
         .Concat(_state.Stale.Take(MissingReportedMax).Select(StaleSubnet));
 
+    public bool EngineHas(string name) => _state.EngineNamed(name).Any();
+
     public void Observe(MeshView view) => _state = _state.With(view);
 
     /// <summary>False if the view changes only endpoints, as any container start does, and no step is pending.</summary>
