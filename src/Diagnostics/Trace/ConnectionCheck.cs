@@ -8,6 +8,9 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
 {
     public bool HasConnected => Step.Fault is null && Unverified is null;
 
+    /// <summary>The server's policy allows the port, whether or not it is enforced.</summary>
+    public bool IsAllowed { get; init; }
+
     /// <param name="port">Null for one that the policy allows.</param>
     /// <param name="isEnforced">The server's host applies a policy to this client.</param>
     /// <returns>Null if no port was given, and none can be chosen.</returns>
@@ -36,7 +39,8 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
             { ListenerError: { } reason } => TraceProblems.NotListening.Raise(to.Name, (to.Name, reason)),
             _ => null,
         };
-        return cause is null ? check : new(TraceStep.Of(to.Node, check.Step.Matter, "", cause));
+        ConnectionCheck explained = cause is null ? check : new(TraceStep.Of(to.Node, check.Step.Matter, "", cause));
+        return explained with { IsAllowed = known is not { Allowed: false } };
     }
 
     public static Task<(TraceConnection? Answer, string Error)> AskAsync(

@@ -1,4 +1,5 @@
 using MeshNet.Contracts;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Diagnostics.Trace;
 
@@ -42,6 +43,12 @@ public static class TraceRun
                 : null;
             steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1])
                 .Where(step => Matters(step, isClosed, connection)));
+            if (!isClosed && answers[0].Half is { Peer.RefusesPings: true } && connection is not { IsAllowed: true })
+            {
+                string seen = $"denies {ends.Port ?? "pings"} from {ends.From.Name}{PolicyProblems.DryRunNote}";
+                steps.Add(TraceStep.Of(peer.Node, $"policy of {peer.Name}", seen, null));
+            }
+
             steps.AddRange(connection is null ? [] : [connection.Step]);
             unverified ??= connection?.Unverified;
             halves.AddRange(answers.Select(answer => answer.Half).Skip(index == 0 ? 0 : 1).OfType<TraceHalf>());

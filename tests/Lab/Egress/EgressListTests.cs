@@ -297,6 +297,9 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, "meshnet status", "policy-dry-run");
         await Serve(Edge, "closed", "--network", NatLab.Network, "-l", "meshnet.allow=81");
         await Shows(Home, "! meshnet policy explain trial closed:80 2>&1", "dry run");
+        await Shows(Edge, "meshnet trace trial closed", "denies pings from trial");
+        await Shows(Edge, "meshnet trace trial closed:80", "dry run");
+        await Shows(Edge, "meshnet trace trial closed:81 | grep -A 1 'closed pings trial'", "trial connects to closed");
     }
 
     [LongFact]
