@@ -71,7 +71,11 @@ internal static class TokenCommands
 
     private static Command List(CliContext context)
     {
-        Command command = new("ls", "List this host's valid invitations, and the mesh's tokens") { context.Json };
+        Command command = new(
+            "ls", "List this host's valid invitations, and the mesh's tokens, for which USED counts current members")
+        {
+            context.Json,
+        };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run((parsed, cancellation) => hosts.ListAsync(context, parsed, "invitations", ModelJson.Default.InvitationRowArray, Print, cancellation)));
         return command;
