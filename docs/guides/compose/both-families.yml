@@ -1,6 +1,4 @@
 # Containers with IPv4 and IPv6 addresses on all hosts.
-version: "2.4"
-
 services:
   node:
     image: nginx

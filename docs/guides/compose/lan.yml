@@ -1,6 +1,4 @@
 # Containers with addresses of the hosts' own network, by Docker's driver macvlan. MeshNet gives no address out twice, on whatever host.
-version: "2.4"
-
 services:
   printer:
     image: nginx

@@ -1,6 +1,4 @@
 # A container that hosts and machines outside reach by its address. They need a route to 10.80.0.0/24 by any host of the mesh.
-version: "2.4"
-
 services:
   printer:
     image: nginx

@@ -1,6 +1,4 @@
 # The database of shop.yml, on one of the hosts. It uses the network that is there already.
-version: "2.4"
-
 services:
   db:
     image: redis

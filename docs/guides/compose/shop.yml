@@ -1,6 +1,4 @@
 # A web service on several hosts, with a database that only the service may ask.
-version: "2.4"
-
 services:
   web:
     image: nginx
