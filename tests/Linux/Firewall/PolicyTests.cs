@@ -16,10 +16,16 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     private static readonly IPAddress ServerIpv6Address = TwoHosts.AddressOf(TwoHosts.Local(1), isIPv6: true);
 
     private readonly List<InboundCount> _counts = [];
+    private readonly Dictionary<(ushort Port, bool IsIpv6), Socket> _listeners = [];
     private readonly TwoHosts _lab = new(hasFastPath: hasFastPath);
 
     public void Dispose()
     {
+        foreach (Socket listener in _listeners.Values)
+        {
+            listener.Dispose();
+        }
+
         _lab.Dispose();
         GC.SuppressFinalize(this);
     }
@@ -202,7 +208,12 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
 
     private bool CanConnect(ushort port, bool isIpv6)
     {
-        using Socket listener = Listen(port, isIpv6);
+        // A port is bound only once: a process that another test forks keeps a closed listener open until its exec.
+        if (!_listeners.ContainsKey((port, isIpv6)))
+        {
+            _listeners.Add((port, isIpv6), Listen(port, isIpv6));
+        }
+
         using Socket? connection = Connect(port, isIpv6);
         return connection is not null;
     }

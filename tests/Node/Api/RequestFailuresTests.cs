@@ -227,6 +227,9 @@ public sealed class RequestFailuresTests : IAsyncLifetime, IDisposable
         occupier.Start();
         ManagementSettings settings = new((IPEndPoint)occupier.LocalEndpoint, IsReadOnly: true, Token: null);
         await Assert.ThrowsAsync<ControlException>(() => _server!.ServeAsync(settings, _control));
+
+        // Unlike closing, this also frees the port while a process that another test forks has a copy of the socket.
+        occupier.Server.Shutdown(SocketShutdown.Both);
         occupier.Dispose();
 
         await _server!.ServeAsync(settings, _control);

@@ -289,7 +289,8 @@ public sealed class IngressKernelTests : IDisposable
             other.Accept().Dispose();
         }
 
-        Assert.Empty(_kernel.Reconcile([Here(0)]).Faults);
+        // A process that another test forks keeps the closed listener open until its exec.
+        Assert.True(Eventually.Holds(() => _kernel.Reconcile([Here(0)]).Faults.Count == 0));
         using Socket late = _world.Host.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
         late.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         Assert.Equal(SocketError.AddressAlreadyInUse, Assert.Throws<SocketException>(() => late.Bind(Any(80))).SocketErrorCode);
