@@ -14,7 +14,27 @@ public sealed class StageTests : IDisposable
         CommandResult run = await _checkout.Run("pass", ["--all", "--share", "1"]);
         run.EndsWith(0, "0 retried", "12 passed, 0 failed, 0 skipped");
         Assert.Equal(["pass on 20.10", "pass on 28"], _checkout.Runs);
-        Assert.Matches("(?s)share 1 of 1: SlowTests.*ok +Lab: 1 passed.*ok +Lab-rest: 1 passed.*ok +Lab-crowded: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
+        Assert.Matches("(?s)share 1 of 1: SlowTests.*ok +Lab: 2 passed.*ok +Lab-crowded: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
+    }
+
+    [Fact]
+    public async Task The_simulations_run_beside_later_stages_and_their_failure_counts()
+    {
+        _checkout.Write("tests/Simulation.Tests/MeshNet.Simulation.Tests.csproj", "");
+        _checkout.Write("sdk/dotnet", """
+            #!/bin/bash
+            case $1:$2 in
+              test:*/Simulation.Tests/*) timeout 60 cat "$SPECIMEN_RUNS.fifo"; nice >>"$SPECIMEN_RUNS"; exit 1 ;;
+              test:*) echo Deploy | timeout 60 tee "$SPECIMEN_RUNS" "$SPECIMEN_RUNS.fifo" ;;
+            esac
+            printf '  Passed MeshNet.Deploy.Tests.One [1 ms]\nTest Run Successful.\n'
+            """);
+        _ = (await _checkout.Shell("mkfifo runs.fifo")).Output;
+
+        CommandResult run = await _checkout.Run("", ["--no-lab"]);
+
+        run.EndsWith(1, "0 retried", "5 passed, 1 failed, 0 skipped");
+        Assert.Equal(["Deploy", "19"], _checkout.Runs);
     }
 
     [Fact]

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # tests/run sets them
 
 progress_seconds=30 first_failure_lines_max=150
-passed=0 failed=0 skipped=0 retried=0 tests_seen=0 failures=()
+passed=0 failed=0 skipped=0 retried=0 tests_seen=0 failures=() background=()
 
 # with_progress NAME LOG COMMAND...: runs the command with its output in the log, and says every so often how far it is.
 with_progress() {
@@ -152,7 +152,7 @@ run_repeatedly() {
 
 # run_side_by_side PROJECT...: three at a time, as many of their tests wait for sockets and timers. None of them is retried.
 run_side_by_side() {
-  local project name running=() ended job counts
+  local project running=() ended job
   for project; do
     if [ ${#running[@]} -ge 3 ]; then
       wait -n -p ended "${running[@]}" || true
@@ -162,6 +162,26 @@ run_side_by_side() {
     running[$!]=$!
   done
   for job in "${running[@]}"; do wait "$job" || true; done
+  add_saved_counts "$@"
+}
+
+# start_in_background PROJECT: at the lowest priority, so that it uses the time that later stages spend waiting.
+start_in_background() {
+  (
+    renice -n 19 -p "$BASHPID" >/dev/null
+    hang_minutes_max=$minutes_max progress_seconds=300 run_and_save_counts "$1"
+  ) &
+  background[$!]=$1
+}
+
+collect_background() {
+  local job
+  for job in "${!background[@]}"; do wait "$job" || true; done
+  add_saved_counts "${background[@]}"
+}
+
+add_saved_counts() {
+  local project name counts
   for project; do
     name=$(project_name "$project")
     # A stage that ended without its counts has failed.

@@ -25,9 +25,6 @@ selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p
 # The filter for the lab tests that touch every feature once, and for those of their project that need no lab.
 lab_selection() { echo "Category!=Lab|$(selected_tests selection | sed 's/^/FullyQualifiedName=/' | paste -sd '|')"; }
 
-# The filter for all the others.
-lab_remainder() { echo "Category=Lab&$(selected_tests selection | sed 's/^/FullyQualifiedName!=/' | paste -sd '&')"; }
-
 # The filter for the tests that run again on hosts with neighbours.
 lab_crowded_tests() { selected_tests crowded | sed 's/^/FullyQualifiedName=/' | paste -sd '|'; }
 
