@@ -299,7 +299,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Home, "! meshnet policy explain trial closed:80 2>&1", "dry run");
         await Shows(Edge, "meshnet trace trial closed", "denies pings from trial");
         await Shows(Edge, "meshnet trace trial closed:80", "dry run");
-        await Shows(Edge, "meshnet trace trial closed:81 | grep -A 1 'closed pings trial'", "trial connects to closed");
+        await Serve(Edge, "allowing", "--network", NatLab.Network, "-l", "meshnet.allow=80");
+        Assert.DoesNotContain("dry run", await Shows(Edge, "meshnet trace trial allowing:80", "it works"));
     }
 
     [LongFact]
