@@ -54,6 +54,7 @@ public sealed class SeedTests
     [InlineData(1210139299, 3)] // A user's network is served in place of a mirror, and gets containers at once.
     [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
     [InlineData(2371272287, 3, true)] // Two networks share a subnet, and an engine refuses the mirror of one of them.
+    [InlineData(330798756, 3, true)] // A container waits on a redefinition, while the old network is in use beside it.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

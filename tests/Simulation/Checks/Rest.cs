@@ -279,9 +279,15 @@ internal sealed class Rest(World world)
             }
         }
 
-        return containers.FirstOrDefault(container => !container.Running && references.Broken(container).Any()) is { } broken
+        return containers.FirstOrDefault(container => !container.Running && IsStale(container)) is { } broken
             ? $"container {broken.Name} on {host.Name} refers to a network as it was"
             : null;
+
+        bool IsStale(EngineContainer container) => references.Broken(container).Any(one => !Waits(one.Reference));
+
+        // Before Docker 25, a redefinition can exist beside the old network. Its containers must not move to that one.
+        bool Waits(EngineReference reference) =>
+            host.Engine.Networks.ContainsKey(reference.NetworkId) && IsRedefined(host, reference.NetworkName);
     }
 
     /// <summary>What is to run always must not stay down for want of an address while there is one.</summary>
