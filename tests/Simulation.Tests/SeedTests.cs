@@ -55,6 +55,7 @@ public sealed class SeedTests
     [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
     [InlineData(2371272287, 3, true)] // Two networks share a subnet, and an engine refuses the mirror of one of them.
     [InlineData(330798756, 3, true)] // A container waits on a redefinition, while the old network is in use beside it.
+    [InlineData(889335172, 5)] // A host withdraws without having the epoch that removes it, and restarts.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

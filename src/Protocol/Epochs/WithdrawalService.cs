@@ -28,6 +28,11 @@ public sealed class WithdrawalService(MeshContext context, EndpointService endpo
         {
             Withdraw($"by {removal.By}");
         }
+        else if (Reason is null && context.Journal.Value(RecordKey.Withdrawn) is not null)
+        {
+            // A host that was locked out never gets the epoch, but others use its addresses once it has withdrawn.
+            Withdraw("as it learned before the daemon restarted");
+        }
     }
 
     public void Tick()

@@ -100,6 +100,26 @@ public sealed class Removal_locks_out
         Assert.False(mesh.ListensTo(0, 2));
     }
 
+    [Fact]
+    public void A_host_that_has_withdrawn_late_gives_out_no_address_after_a_restart()
+    {
+        LockoutMesh mesh = new(3);
+        NetworkId network = mesh.Cluster.MakeNetwork(2, "web", "172.30.0.0/24");
+        mesh.Cluster.Stop(2);
+        mesh.Remove(0, 2, assertOff: false);
+        mesh.Pass(15);
+        mesh.Boot(2);
+        mesh.Pass(15);
+        Assert.True(mesh.Cluster.Ask<EpochReport>(0, GetEpoch.Instance).Removals.Single().Settled);
+
+        mesh.Cluster.Stop(2);
+        mesh.Cluster.CutBetween([0, 1], [2]);
+        mesh.Boot(2);
+
+        Refused refused = Assert.IsType<Refused>(mesh.Cluster.Run(2, network, "web", "app"));
+        Assert.Contains("was removed from the mesh", refused.Reason, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
