@@ -31,6 +31,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
+            .Where(node => !IsFormerIdentity(node, mesh))
             .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
             .ConfigureAwait(false);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
@@ -124,4 +125,9 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
     }
 
     private static Block Parse(string subnet) => Block.TryParse(subnet, out Block block) ? block : throw new CliException($"the daemon reported a bad subnet, {subnet}");
+
+    /// <summary>A probe would reach the live member, and blame a firewall. The daemon's problem explains it.</summary>
+    private static bool IsFormerIdentity(NodeRow node, MeshFacts mesh) =>
+        node.Status is "suspect" or "dead"
+        && mesh.Nodes.Any(live => live.Status == "alive" && (live.Name, live.Address) == (node.Name, node.Address));
 }

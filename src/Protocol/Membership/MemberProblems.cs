@@ -26,6 +26,16 @@ public static class MemberProblems
     private static readonly ProblemType<(string host, string address)> s_unreachableOrMoved =
         Unreachable with { Message = Unreachable.Message + ". If it has a new address, run 'meshnet join ADDRESS' here" };
 
+    private static readonly ProblemType<(string host, string address, string id)> s_formerIdentity = new(
+        Unreachable,
+        "{host} ({address}) is unreachable, and a live member has its name and address",
+        Remedy.Steps("if they are one machine, which was reset or reinstalled, "
+            + "run 'meshnet node rm {id} --assert-off'"))
+    {
+        Delay = Unreachable.Delay,
+        HasOwnEvent = true,
+    };
+
     public static readonly ProblemType<string> Cloned = new(
         "host-cloned", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
@@ -51,11 +61,25 @@ public static class MemberProblems
 
         // An open host that moves cannot tell a host behind NAT.
         bool mayHaveMoved = view.Members.GetValueOrDefault(view.Self) is { IsOutboundOnly: true } && view.IsCutOff;
-        IEnumerable<Problem> problems = byExcuse[false]
-            .Select(member => (mayHaveMoved && !member.IsOutboundOnly ? s_unreachableOrMoved : Unreachable).Raise(member.Name, (host: member.Name, address: $"{member.Address}")));
+        IEnumerable<Problem> problems = byExcuse[false].Select(Describe);
         return !isCutOff ? problems
             : problems.Prepend(NoOpenHost.Raise("", (hosts: Names(byExcuse[true]), open: byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address")));
 
+        Problem Describe(Member member)
+        {
+            (string host, string address) = (member.Name, $"{member.Address}");
+            if (view.Members.Values.Any(other => HasTakenPlace(other, member)))
+            {
+                return s_formerIdentity.Raise(host, (host, address, id: member.Id.ToShortString()));
+            }
+
+            bool hasMoveAdvice = mayHaveMoved && !member.IsOutboundOnly;
+            return (hasMoveAdvice ? s_unreachableOrMoved : Unreachable).Raise(host, (host, address));
+        }
+
         static string Names(IEnumerable<Member> members) => Printable.List([.. members.Select(member => member.Name).Order(StringComparer.Ordinal)]);
     }
+
+    private static bool HasTakenPlace(Member live, Member former) =>
+        live.Status == MemberStatus.Alive && live.Name == former.Name && live.Address.Equals(former.Address);
 }

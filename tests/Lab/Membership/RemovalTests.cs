@@ -60,6 +60,28 @@ public sealed class RemovalTests : IAsyncLifetime
         Assert.Contains("small", (await Node3.MeshNet("network", "ls")).Output);
     }
 
+    [LongFact]
+    public async Task A_host_that_was_reset_and_joins_without_replace_is_told_how_to_remove_its_former_identity()
+    {
+        await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters"));
+        _ = (await Node3.MeshNet("reset", "--force")).Output;
+        _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        _ = (await Node3.Join()).Output;
+
+        string command = "";
+        foreach (LabHost host in (LabHost[])[Node1, Node3])
+        {
+            string status = await Eventually.Becomes("advice", host.Status, text => text.Contains("was reset"), Soon);
+            command = status.Split('\'').First(part => part.StartsWith("meshnet node rm", StringComparison.Ordinal));
+            string doctor = (await host.MeshNet("doctor")).Stdout;
+            Assert.Contains(command, doctor);
+            Assert.DoesNotContain("a firewall drops", doctor);
+        }
+
+        _ = (await Node3.Exec(Booting, command.Split(' '))).Output;
+        await Eventually.Becomes("a whole mesh", Node1.Status, text => text.Contains("3 alive of 3"), Soon);
+    }
+
     [LongTheory]
     [InlineData(false)]
     [InlineData(true)]
