@@ -77,6 +77,9 @@ internal sealed class MirrorActor : WorkQueueActor
         if (_mirror.HasRelevantChange(view))
         {
             Step(() => _mirror.Observe(view));
+            ProblemBoard.Of(Context.System).Withdraw(notice => notice.Type == DockerProblems.RemovalRefused
+                && notice.Subject.Length > 0
+                && view.Networks.Values.All(network => network.Record.Name != notice.Subject));
         }
         else
         {
