@@ -37,6 +37,10 @@ public sealed class LabelChecksTests
             new("shop", 1, new(0, 24), 1, 1, 0, false, true, Labels: Mesh.Labels((key, "1")), Options: none)));
     }
 
+    [Fact]
+    public void A_container_without_a_mesh_network_is_told_to_connect_to_one() =>
+        Says("connect it to one", LabelChecks.Of(With(EngineNames.AllowLabel, "80"), isOnMesh: false, null));
+
     private static EngineContainerDetails With(string key, string value) =>
         Mesh.Details('a', "app") with { Labels = Mesh.Labels((key, value)), NetworkMode = "bridge" };
 

@@ -95,7 +95,9 @@ public static class LabelChecks
             }
             else if (stackOwner is null ? IsAboutAccess(label) && !isIsolated : !LabelNames.IsForJoining(label))
             {
-                yield return Ignored(name, label, $"the label {label} does nothing, because {why}");
+                ProblemType<(string container, string reason)> type =
+                    stackOwner is null ? LabelProblems.IgnoredWithoutNetwork : LabelProblems.Ignored;
+                yield return type.Raise($"{name} {label}", (name, $"the label {label} does nothing, because {why}"));
             }
         }
     }

@@ -55,6 +55,11 @@ public static class LabelProblems
         "a label of container {container} allows more than its network does, and may come from its image: {reason}",
         Remedy.Steps("read the image's labels with 'docker image inspect'"));
 
+    public static readonly ProblemType<(string container, string reason)> IgnoredWithoutNetwork = Ignored with
+    {
+        Message = "container {container}: {reason} (connect it to one, or recreate it without the label)",
+    };
+
     public static readonly ProblemType<string> IngressWithoutNetwork = new(
         "label-ingress-without-network",
         Severity.Warning,
