@@ -61,7 +61,7 @@ public sealed class NetworkTests(DockerLab lab) : LabTest(lab)
         // dockerd takes a driver's refusal for a warning in its log and removes the network from its own engine all the same (moby,
         // libnetwork's Network.deleteNetwork): the mesh keeps it, gives it back to the engine and says why.
         _ = await Node1.Docker("network", "rm", "demo");
-        await Eventually.Becomes("the reason in the status of node 1", Node1.Status, status => status.Contains("keeper on"));
+        await Eventually.Becomes("the reason on node 1", Node1.Status, status => status.Contains("keeper on"));
         await Eventually.Becomes("demo is back on node 1", Node1.Networks, networks => networks.Contains("demo"));
         await Node1.RunIdle("second", "--network", "demo");
         _ = (await Node1.In("second", "ping", "-c", "1", "-W", "2", "keeper")).Output;
