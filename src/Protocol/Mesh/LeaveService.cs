@@ -42,7 +42,8 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
             return;
         }
 
-        if (context.Table.Nodes.Count > 1 && context.Requester.Peers.Count == 0)
+        bool reachesOnlyJoiners = SmallestPeer(_ => true) is null && !context.Requester.Peers.All(HasJoined);
+        if (reachesOnlyJoiners || (context.Table.Nodes.Count > 1 && context.Requester.Peers.Count == 0))
         {
             context.Outbox.Refuse(
                 request,
@@ -217,8 +218,13 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
 
     private bool Stays(NodeId peer) => !context.Replicas.IsLeaving(peer);
 
-    private NodeId? SmallestPeer(Func<NodeId, bool> qualifies) =>
-        context.Requester.Peers.Where(peer => !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer) && qualifies(peer)).Min(peer => (NodeId?)peer);
+    /// <summary>Until then a join can be undone, which leaves no log that says what became of a grant.</summary>
+    private bool HasJoined(NodeId peer) => context.Replicas.Log(peer)?.Entry(RecordKey.Node) is not null;
+
+    private NodeId? SmallestPeer(Func<NodeId, bool> qualifies) => context.Requester.Peers
+        .Where(peer => HasJoined(peer) && !context.Replicas.HasLeft(peer) && !context.Epochs.IsRemoved(peer))
+        .Where(qualifies)
+        .Min(peer => (NodeId?)peer);
 
     private void Name(NodeId? chosen)
     {

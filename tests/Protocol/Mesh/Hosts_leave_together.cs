@@ -39,6 +39,23 @@ public sealed class Hosts_leave_together
         }
     }
 
+    [Theory]
+    [InlineData(1, typeof(Refused))]
+    [InlineData(2, typeof(Acknowledged))]
+    public void A_host_whose_join_may_still_be_undone_is_no_successor(int members, Type answer)
+    {
+        StateMachineCluster cluster = new(members);
+        NodeId joiner = new(0);
+        cluster.Machine(0).SetPeers([joiner, .. cluster.Nodes.Skip(1)], cluster.Now);
+
+        long leave = cluster.Send(0, LeaveMesh.Instance);
+        cluster.Heal();
+        cluster.Pass(Enough);
+
+        Assert.IsType(answer, cluster.Answer(leave));
+        Assert.Equal(1 << 24, (long)cluster.Machine(members - 1).Ledger.Space(SpaceId.AutomaticPool).OwnedSize);
+    }
+
     [Fact]
     public void They_wait_without_writing_while_the_only_host_that_stays_is_unreachable()
     {
