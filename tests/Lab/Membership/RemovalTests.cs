@@ -71,7 +71,8 @@ public sealed class RemovalTests : IAsyncLifetime
         string command = "";
         foreach (LabHost host in (LabHost[])[Node1, Node3])
         {
-            string status = await Eventually.Becomes("advice", host.Status, text => text.Contains("was reset"), Soon);
+            (string status, _) =
+                await Eventually.Becomes("advice", host.Status, text => text.Contains("was reset"), Soon);
             command = status.Split('\'').First(part => part.StartsWith("meshnet node rm", StringComparison.Ordinal));
             string doctor = (await host.MeshNet("doctor")).Stdout;
             Assert.Contains(command, doctor);
