@@ -57,6 +57,7 @@ public sealed class SeedTests
     [InlineData(330798756, 3, true)] // A container waits on a redefinition, while the old network is in use beside it.
     [InlineData(889335172, 5)] // A host withdraws without having the epoch that removes it, and restarts.
     [InlineData(330799075, 4, true)] // A host leaves while the peer with the smallest id is in a join that fails.
+    [InlineData(889335691, 9)] // A rotation leaves out two voters, which restart and reach each other.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

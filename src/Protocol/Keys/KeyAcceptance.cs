@@ -9,9 +9,12 @@ internal sealed class KeyAcceptance(
     /// <summary>Two partitions that both rotated reject each other until one has the other's wrapped keys.</summary>
     private static readonly TimeSpan RejectTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly KeyRejects _rejects = new(context, keys, members, holders);
     private TimeSpan? _rejectedSince;
 
     public KeyError Error { get; } = new(context);
+
+    private bool IsCutOff => !members.IsConnected || _rejects.ShowGroupLeftOut;
 
     /// <param name="isRetired">The message was encrypted with a retired key, which authenticates nobody.</param>
     /// <returns>The announced secret; null if it is refused, and <see cref="Error"/> then says why.</returns>
@@ -36,6 +39,7 @@ internal sealed class KeyAcceptance(
         {
             Error.End();
             _rejectedSince = null;
+            _rejects.Clear();
             return secret;
         }
         else
@@ -53,8 +57,13 @@ internal sealed class KeyAcceptance(
     /// <param name="from">The host that has the reject's source address; null if that is not known.</param>
     public void NoteReject(NodeId? from)
     {
+        if (from is { } sender)
+        {
+            _rejects.Note(sender);
+        }
+
         bool isOnlyMember = members.All.All(member => member == context.Self || holders.IsShutOut(member));
-        if (isOnlyMember || members.IsConnected || MayBeFromLockedOutHost(from))
+        if (isOnlyMember || !IsCutOff || MayBeFromLockedOutHost(from))
         {
             return;
         }
@@ -66,10 +75,10 @@ internal sealed class KeyAcceptance(
         }
     }
 
-    /// <summary>Withdraws the advice to reset this host once a member accepts its key again.</summary>
+    /// <summary>Withdraws the advice to reset this host once it is no longer cut off.</summary>
     public void Tick()
     {
-        if (_rejectedSince is null || !members.IsConnected)
+        if (_rejectedSince is null || IsCutOff)
         {
             return;
         }
@@ -77,7 +86,7 @@ internal sealed class KeyAcceptance(
         if (Error.IsLeftOut && context.Now >= _rejectedSince + RejectTimeout)
         {
             Error.End();
-            context.Outbox.Tell("a member of the mesh accepts this host's key again, so this host needs no reset");
+            context.Outbox.Tell("the mesh has stopped rejecting this host's key, so a reset is no longer advised");
         }
 
         _rejectedSince = null;

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Keys;
 /// <summary>Why this host cannot accept an announced key. Announcements repeat every second, so the error expires when they stop.</summary>
 internal sealed class KeyError(MeshContext context)
 {
-    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
     private Problem? _problem;
     private TimeSpan _lastSeenAt;

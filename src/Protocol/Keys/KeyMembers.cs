@@ -28,6 +28,8 @@ internal sealed class KeyMembers(MeshContext context)
         ? Reachable.Count > 0
         : Reachable.Any(peer => context.Epochs.IsVoter(peer) && context.Replicas.Log(peer)?.Value(RecordKey.Withdrawn) is null);
 
+    public bool ReachesMajority => IsConnected && 2 * (Reachable.Count + 1) > All.Count();
+
     public KeyRecord? Record(NodeId node) => context.Replicas.Log(node)?.Value(RecordKey.Key) is { } value ? KeyRecord.Decode(value) : null;
 
     /// <summary>Whether a member has <see cref="ProtocolRevision.PairKeys"/>.</summary>

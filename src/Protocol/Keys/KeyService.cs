@@ -55,7 +55,7 @@ public sealed class KeyService
     public Problem? ShutOut => _acceptance.Error.Current switch
     {
         { } missed when IsLeftOut => missed,
-        { Type.Severity: Severity.Critical } refused when IsMember && !_members.IsConnected => refused,
+        { Type.Severity: Severity.Critical } refused when IsMember && !_members.ReachesMajority => refused,
         _ => null,
     };
 

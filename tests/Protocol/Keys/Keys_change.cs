@@ -134,7 +134,7 @@ public sealed class Keys_change
         cluster.SetPeers(0, 1);
         cluster.Pass(TimeSpan.FromSeconds(1));
         Assert.Null(cluster.Ask<KeyReport>(0, GetKeyReport.Instance).Error);
-        Assert.Single(cluster.Told, told => told.Text.Contains("needs no reset", StringComparison.Ordinal));
+        Assert.Single(cluster.Told, told => told.Text.Contains("no longer advised", StringComparison.Ordinal));
     }
 
     [Fact]
