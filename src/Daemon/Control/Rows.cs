@@ -17,21 +17,22 @@ public static class Rows
         .. members.Members.Values.Select(member => new NodeRow(
             member.Id.ToString(),
             member.Name,
-            epoch.Removals.Any(one => one.Node == member.Id) || (epoch.IsSelfRemoved && member.Id == members.Self)
-                ? "removed"
-                : member.Status.ToString().ToLowerInvariant(),
+            IsRemoved(member.Id, members, epoch) ? "removed" : member.Status.ToString().ToLowerInvariant(),
             member.Address.ToString(),
             view.Nodes.TryGetValue(member.Id, out NodeRecord? record) ? record.Vtep.ToString() : "",
             record?.Version ?? "",
             view.Networks.Values.Sum(network => network.Endpoints.Values.Count(endpoint => endpoint.Owner == member.Id)),
             member.Id == members.Self,
-            epoch.Voters.Contains(member.Id))
+            epoch.Voters.Contains(member.Id) && !IsRemoved(member.Id, members, epoch))
         {
             LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
             Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
             NarrowMtu = narrow.GetValueOrDefault(member.Id),
         }.WithPath(members, view, member, paths)),
     ];
+
+    private static bool IsRemoved(NodeId host, MembershipView members, EpochReport epoch) =>
+        epoch.Removals.Any(one => one.Node == host) || (epoch.IsSelfRemoved && host == members.Self);
 
     private static NodeRow WithPath(this NodeRow row, MembershipView members, MeshView view, Member member, PathAnswers paths)
     {
