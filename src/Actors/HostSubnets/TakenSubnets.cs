@@ -3,17 +3,14 @@ namespace MeshNet.Actors.HostSubnets;
 /// <summary>Merges the kernel's routes and Docker's subnets into one bounded list.</summary>
 public static class TakenSubnets
 {
-    /// <summary>Routes this wide count as default routes, such as the two /1 routes of a VPN.</summary>
-    private const byte EgressPrefix = 7;
-
-    /// <summary>The same for IPv6, where fd00::/8, the route to all unique local addresses, identifies no subnet either.</summary>
+    /// <summary>Routes this wide take no subnet, such as fd00::/8, the route to all unique local addresses.</summary>
     private const byte Ipv6EgressPrefix = 8;
 
     /// <summary>Prefers Docker's network name to its bridge's name, and drops subnets nested in others, which add no overlap. Over the limit, the largest are kept.</summary>
     public static HostSubnetsRecord Of(HostSubnetsRecord routes, EngineSubnets engine)
     {
-        IEnumerable<TakenSubnet> all = engine.Taken
-            .Concat(routes.Subnets.Where(route => route.Subnet.PrefixLength > EgressPrefix && !engine.IpamOnlyNetworks.Contains(route.Subnet)));
+        IEnumerable<TakenSubnet> all = engine.Taken.Concat(routes.Subnets
+            .Where(route => !TakenSubnet.IsCatchAll(route.Subnet) && !engine.IpamOnlyNetworks.Contains(route.Subnet)));
         IEnumerable<TakenIpv6Subnet> allOfIpv6 = engine.Ipv6.Concat(routes.Ipv6.Where(route => route.Subnet.PrefixLength > Ipv6EgressPrefix));
         return new(Outermost(
             all.OrderBy(taken => taken.Subnet.PrefixLength).ThenBy(taken => taken.Subnet.Start),

@@ -93,7 +93,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
     {
         Dictionary<int, Link> links = host.Netlink.Links.List().ToDictionary(link => link.Index);
         IEnumerable<(string What, Block Subnet)> routes = host.Netlink.Routes.List()
-            .Where(route => !route.IsDefault && !OverlayNames.IsOurs(route, links) && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork)
+            .Where(route => route.TakesIpv4Subnet && !OverlayNames.IsOurs(route, links))
             .Select(route => ("a route of this host", Block.Of(route.Destination)));
         return new(
             [

@@ -42,7 +42,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
         return
         [
             .. _host.Netlink.Routes.List()
-                .Where(route => IsIPv4(route) && !route.IsDefault && route.LinkIndex != own)
+                .Where(route => route.TakesIpv4Subnet && route.LinkIndex != own)
                 .Select(route => Block.Of(route.Destination)),
         ];
     }

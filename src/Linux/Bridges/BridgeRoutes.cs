@@ -141,9 +141,8 @@ public sealed class BridgeRoutes(RoutingNetlink netlink)
     {
         Dictionary<int, Link> links = netlink.Links.List().ToDictionary(link => link.Index);
         return netlink.Routes.List().FirstOrDefault(route =>
-            !route.IsDefault
+            route.TakesIpv4Subnet
             && !OverlayNames.IsOurs(route, links)
-            && route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork
             && subnet.Overlaps(Block.Of(route.Destination)));
     }
 

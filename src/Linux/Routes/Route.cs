@@ -45,6 +45,10 @@ public sealed record Route(IPNetwork Destination)
 
     public bool IsDefault => Destination.PrefixLength == 0;
 
+    /// <summary>The route leads to an IPv4 subnet that no network may overlap.</summary>
+    public bool TakesIpv4Subnet => Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork
+        && !TakenSubnet.IsCatchAll(Block.Of(Destination));
+
     /// <summary>In ip-route syntax: "0.0.0.0/0 via 10.0.0.1 dev 3".</summary>
     public override string ToString()
     {

@@ -5,7 +5,11 @@ namespace MeshNet.Messages;
 
 /// <summary>A subnet that is already in use on a host, so that no network of the mesh can have it.</summary>
 /// <param name="Holder">What uses it, for display: <c>interface wg0</c>.</param>
-public readonly record struct TakenSubnet(Block Subnet, string Holder);
+public readonly record struct TakenSubnet(Block Subnet, string Holder)
+{
+    /// <summary>A route this wide acts as a default route, like a VPN's two /1 routes, and takes no subnet.</summary>
+    public static bool IsCatchAll(Block destination) => destination.PrefixLength <= 7;
+}
 
 /// <summary>An IPv6 subnet that is already in use on a host.</summary>
 public readonly record struct TakenIpv6Subnet(Ipv6Subnet Subnet, string Holder);

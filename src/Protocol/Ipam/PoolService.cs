@@ -8,6 +8,10 @@ public sealed class PoolService(
     MeshContext context, Subnets subnets, Ipv6Subnets ipv6, ExpectedMirrors mirrors, NetworkBindings bindings,
     WithheldMirrors withheld)
 {
+    /// <summary>Docker holds an automatic subnet that overlaps a route, and asks again until it is refused.</summary>
+    /// <limit of="Networks" beyond="refused">Automatic subnets of networks that a host is creating</limit>
+    private const int AutomaticPoolsMax = 256;
+
     private readonly SortedDictionary<NetworkId, (ProvisionalPool Pool, TimeSpan MadeAt)> _pools = [];
 
     /// <summary>Docker's requests that wait for another host to grant an automatic subnet.</summary>
@@ -75,6 +79,15 @@ public sealed class PoolService(
 
     private void RequestNew(long request, RequestPool asked, Block? range)
     {
+        if (asked.Pool.Length == 0 && _pools.Count >= AutomaticPoolsMax)
+        {
+            string reason = $"Docker has taken {AutomaticPoolsMax} subnets without creating a network. It rejects an "
+                + "automatic subnet that any route covers, such as 0.0.0.0/1 of a VPN ('ip route' shows them): "
+                + "give --subnet (Compose: ipam.config), or use 'meshnet network create'";
+            context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
+            return;
+        }
+
         byte? size = asked.Pool.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(asked.Pool);
         _obtaining++;
         Make(LikelySubnet(size) ?? asked.Pool, Made, isUnnamed: true);

@@ -34,6 +34,18 @@ public sealed class Automatic_subnets
     }
 
     [Fact]
+    public void An_engine_that_rejects_every_subnet_is_refused_with_a_remedy_that_works()
+    {
+        PoolGranted[] held = [.. Enumerable.Range(0, 256).Select(_ => _cluster.Ask<PoolGranted>(0, Pool("")))];
+
+        Assert.Contains("give --subnet", _cluster.Ask<Refused>(0, Pool("")).Reason, StringComparison.Ordinal);
+        Assert.Equal(Parse("10.200.0.0/24"), _cluster.Ask<PoolGranted>(0, Pool("10.200.0.0/24")).Subnet);
+
+        Array.ForEach(held, pool => _cluster.Ask<Acknowledged>(0, new ReleasePool(pool.PoolId)));
+        Assert.Equal(24, _cluster.Ask<PoolGranted>(0, Pool("")).Subnet.PrefixLength);
+    }
+
+    [Fact]
     public void A_wide_route_within_the_pool_is_skipped()
     {
         Route("10.16.0.0/12 10.32.0.0/11");
