@@ -186,7 +186,8 @@ internal sealed class RemoteEndpoints
     {
         if (!view.Nodes.TryGetValue(host, out NodeRecord? owner))
         {
-            return new VxlanRoute.None($"its host {host.ToShortString()} has not announced its address yet");
+            return new VxlanRoute.None(
+                $"its host {host.ToShortString()} has not announced its address yet, or another host has taken it");
         }
 
         IPAddress own = view.Nodes[view.Self].Vtep;
@@ -194,6 +195,9 @@ internal sealed class RemoteEndpoints
         {
             VxlanRoute.Plain { Vtep: var vtep } when vtep.AddressFamily != own.AddressFamily =>
                 new VxlanRoute.None($"its host {owner.Name} has the VXLAN address {vtep}, and this one has {own}: all hosts need IPv4, or all IPv6"),
+            VxlanRoute.Plain { Vtep: var vtep } when vtep.Equals(own) && owner.Name == view.Nodes[view.Self].Name =>
+                new VxlanRoute.None($"its host {host.ToShortString()} has this host's name and address: if this host "
+                    + "was reset, remove that former identity; otherwise set 'advertise' to another address"),
             VxlanRoute.Plain { Vtep: var vtep } when vtep.Equals(own) =>
                 new VxlanRoute.None($"its host {owner.Name} has the same VXLAN address as this one, {own}: set 'advertise' to a different address on each"),
             VxlanRoute.Tunnelled when TunnelSource is null => new VxlanRoute.None($"the tunnel to its host {owner.Name} is not set up yet"),

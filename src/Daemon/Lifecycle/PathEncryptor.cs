@@ -68,9 +68,9 @@ internal sealed class PathEncryptor(MeshPresence presence)
             from host in view.Nodes
             where host.Key != view.Self
             orderby host.Value.Name
-            let kind = paths.IsPlain(view.Self, host.Key) ? PathSummary.Clear : PathSummary.WireGuard
+            let kind = paths.IsPlain(view.Self, host.Key) ? "unencrypted" : PathSummary.WireGuard
             group host.Value.Name by pathless.Contains($"{host.Key}") ? "none yet" : kind into same
-            orderby same.Key != PathSummary.WireGuard, same.Key
+            orderby same.Key != PathSummary.WireGuard, same.Key descending
             select $"{same.Key} to {Printable.List([.. same])}";
         string advice = pathless.Count > 0 && failures.Length == 0 ? " ('meshnet doctor' says why)" : "";
 

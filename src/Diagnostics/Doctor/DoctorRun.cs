@@ -31,7 +31,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Where(node => !IsFormerIdentity(node, mesh))
+            .Where(node => !mesh.IsRejected && !IsFormerIdentity(node, mesh))
             .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
             .ConfigureAwait(false);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
@@ -54,12 +54,16 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
             all.Add(HostChecks.Stale(Stale(host, mesh)));
         }
 
-        if (mesh.IsInMesh)
+        if (mesh.IsInMesh && !mesh.IsRejected)
         {
             all.AddRange(
                 await ExternalCheck.RunAsync(mesh.External, mesh.Nodes, daemon, cancellation).ConfigureAwait(false));
             all.AddRange(NatCheck.Evaluate(mesh.Nodes, examined.Ports));
             all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input));
+        }
+
+        if (mesh.IsInMesh)
+        {
             all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
         }
 

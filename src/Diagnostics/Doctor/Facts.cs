@@ -29,6 +29,9 @@ public sealed record MeshFacts(
 
     public bool IsInMesh => Name.Length > 0;
 
+    /// <summary>The members ignore this host, so a probe would fail and blame a firewall.</summary>
+    public bool IsRejected => State is HostState.Removed or HostState.ShutOut;
+
     /// <summary>This host is behind NAT or a firewall.</summary>
     public bool IsOutboundOnly => Nodes.Any(node => node.Self && node.IsOutboundOnly());
 

@@ -82,6 +82,15 @@ public sealed class NetworkPlannerTests
     }
 
     [Fact]
+    public void An_endpoint_of_a_host_with_this_ones_name_and_address_may_be_of_its_former_identity()
+    {
+        Mesh mesh = Mesh.OfNodes(2).WithDemo().WithEndpoint(3, owner: 2);
+        mesh = mesh with { Nodes = mesh.Nodes.SetItem(Mesh.Node(2), mesh.Nodes[Mesh.Node(1)]) };
+
+        Assert.Contains("remove that former identity", Plan(mesh).Withheld[Mesh.Endpoint(3)], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_endpoint_outside_the_subnet_is_withheld()
     {
         Mesh mesh = Mesh.OfNodes(2).WithDemo().WithEndpoint(3, owner: 2, record => record with { Address = 1 });

@@ -54,6 +54,9 @@ public sealed class RemovalTests : IAsyncLifetime
             text => text.Contains("was removed from the mesh", StringComparison.Ordinal));
         Assert.Matches("docker-node3 +removed", (await Node3.MeshNet("node", "ls")).Output);
         (await Node3.MeshNet("network", "create", "refused")).Complains("was removed from the mesh", "meshnet join");
+        string diagnosis = (await Node3.MeshNet("doctor")).Stdout;
+        Assert.Contains("was removed from the mesh", diagnosis);
+        Assert.DoesNotContain("paths:", diagnosis);
 
         _ = (await Node3.Join()).Output;
         await Eventually.Prints("node 3 is a voter again", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters", StringComparison.Ordinal));

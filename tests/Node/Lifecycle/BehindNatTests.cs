@@ -89,7 +89,7 @@ public sealed class BehindNatTests : DaemonTest
 
         Assert.Equal(["joined: 4 hosts are in the mesh", "this host is behind NAT, seen as 203.0.113.7: its traffic to other sites goes through WireGuard"], lines[..2]);
         Assert.Equal(note, lines[2..].TakeWhile(line => !line.StartsWith("paths: ", StringComparison.Ordinal)).SingleOrDefault());
-        Assert.Contains("paths: WireGuard to cloud, office; clear to neighbour", lines);
+        Assert.Contains("paths: WireGuard to cloud, office; unencrypted to neighbour", lines);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class BehindNatTests : DaemonTest
 
         string joined = await daemon.JoinAsync(Join, default);
 
-        Assert.Contains("WireGuard to cloud; clear to neighbour; none yet to office", joined, StringComparison.Ordinal);
+        Assert.Contains("WireGuard to cloud; unencrypted to neighbour; none yet to office", joined);
     }
 
     [Fact]
