@@ -15,6 +15,7 @@ using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Logging;
 using MeshNet.Protocol.Events;
 using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Daemon.Lifecycle;
@@ -112,8 +113,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
 
         JoinContacts.Remember(_presence, command.Address, _context.System.Log);
-        string joined = await JoinedAsync().ConfigureAwait(false);
         ImmutableArray<string> replaced = [.. new[] { command.Replace, former }.Where(node => node.Length > 0)];
+        string joined = await JoinedAsync(isReplacing: !replaced.IsEmpty).ConfigureAwait(false);
         string result = replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
         return string.Join('\n', (await JoinNotesAsync().ConfigureAwait(false)).Concat(JoinAdvice.External(_presence.Mesh(), _context.Settings)).Prepend(result));
     }
@@ -147,7 +148,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     /// <summary>The join is committed by now, so the result reports success even if the member query fails.</summary>
-    private async Task<string> JoinedAsync()
+    private async Task<string> JoinedAsync(bool isReplacing)
     {
         try
         {
@@ -155,7 +156,10 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             KeyReport keys = await AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false);
             // Record the join here: hosts that have just joined themselves record no event for it.
             _context.Events.Add([MemberEvents.Joined(members.Members[members.Self], keys.Admission?.Hosts.GetValueOrDefault(members.Self))]);
-            string twins = string.Concat(HostNamesActor.Duplicates(members).Where(same => same.Subject == members.Members[members.Self].Name).Select(same => $"; {same}"));
+            IEnumerable<Problem> silent = isReplacing ? [] : MemberProblems.OfSilent(members);
+            string twins = string.Concat(HostNamesActor.Duplicates(members).Concat(silent)
+                .Where(same => same.Subject == members.Members[members.Self].Name)
+                .Select(same => $"; {same}"));
             return $"joined: {members.Members.Values.Count(member => member.Status == MemberStatus.Alive)} hosts are in the mesh{twins}";
         }
         catch (ControlException late)

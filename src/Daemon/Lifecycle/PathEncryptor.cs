@@ -67,8 +67,11 @@ internal sealed class PathEncryptor(MeshPresence presence)
         IEnumerable<string> kinds =
             from host in view.Nodes
             where host.Key != view.Self
+            let isPlain = paths.IsPlain(view.Self, host.Key)
+            // No path leads to this host's own address, which its former identity has.
+            where !isPlain || !host.Value.Vtep.Equals(view.Nodes.GetValueOrDefault(view.Self)?.Vtep)
             orderby host.Value.Name
-            let kind = paths.IsPlain(view.Self, host.Key) ? "unencrypted" : PathSummary.WireGuard
+            let kind = isPlain ? "unencrypted" : PathSummary.WireGuard
             group host.Value.Name by pathless.Contains($"{host.Key}") ? "none yet" : kind into same
             orderby same.Key != PathSummary.WireGuard, same.Key descending
             select $"{same.Key} to {Printable.List([.. same])}";

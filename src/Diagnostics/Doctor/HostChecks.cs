@@ -1,5 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Firewall;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Diagnostics.Doctor;
 
@@ -94,10 +95,19 @@ public static class HostChecks
     /// <summary>A command that only inspects is no fix, so the reference's help takes its place. The doctor does not prescribe itself.</summary>
     private static Finding Of(ProblemDetail problem, ProblemType? type)
     {
+        string beforeAdvice = $"{problem.Message}: ";
+        if (problem.Remedy.Length == 0 && problem.Text.StartsWith(beforeAdvice, StringComparison.Ordinal))
+        {
+            return new(problem.Message, problem.Text[beforeAdvice.Length..]) { Code = problem.Code };
+        }
+
         string command = problem.Remedy == "meshnet doctor" ? "" : problem.Remedy;
+
+        // On a member that has lost its state, 'meshnet init' would create a second mesh.
+        bool isFix = command.Length > 0 && !problem.Inspects && problem.Code != MeshProblems.NotInMesh.Code;
         return new(
             problem.Remedy.Length > 0 ? problem.Message : problem.Text,
-            command.Length > 0 && !problem.Inspects ? command : Help(type))
+            isFix ? command : Help(type))
         {
             Code = problem.Code,
             Command = command,

@@ -45,7 +45,7 @@ public static class DriverProblems
     {
         Delay = TimeSpan.FromSeconds(5),
         MessageHasAdvice = true,
-        Help = "The host's state was lost or rolled back while the container ran. Other hosts cannot reach it.",
+        Help = "The host's state was lost or rolled back while the container ran. Restart the container.",
     };
 
     public static readonly ProblemType<(string container, string what, string reason)> Ipv6Lost = new(

@@ -83,7 +83,7 @@ public sealed class PoolService(
         {
             string reason = $"Docker has taken {AutomaticPoolsMax} subnets without creating a network. It rejects an "
                 + "automatic subnet that any route covers, such as 0.0.0.0/1 of a VPN ('ip route' shows them): "
-                + "give --subnet (Compose: ipam.config), or use 'meshnet network create'";
+                + "give --subnet, or use 'meshnet network create'";
             context.Outbox.Refuse(request, reason, RefusalCode.SubnetUnavailable);
             return;
         }

@@ -17,12 +17,14 @@ public static class ConflictProblems
     public static readonly ProblemType<(string container, string address, string host, string network)> ContainerName = new(
         "container-name-conflict",
         Severity.Critical,
-        "container {container} ({address}) on {host} cannot be reached by its name in network {network}, because another container has that name: rename one of the two",
+        "container {container} ({address}) on {host} cannot be reached by its name in network {network}, "
+            + "because another container has that name: rename one of the two, "
+            + "or remove its host if that is gone or was reset",
         Remedy.Inspect("meshnet endpoint ls"))
     {
         MessageHasAdvice = true,
         HasOwnEvent = true,
-        Help = "Rename or remove one of the containers.",
+        Help = "Rename or remove one container, or remove its lost host.",
     };
 
     public static readonly ProblemType<(string network, string host, string winner)> Subnet = new(

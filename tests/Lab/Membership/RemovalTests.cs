@@ -69,7 +69,11 @@ public sealed class RemovalTests : IAsyncLifetime
         await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters"));
         _ = (await Node3.MeshNet("reset", "--force")).Output;
         _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
-        _ = (await Node3.Join()).Output;
+        await Eventually.Becomes("node 3 is missed", Node1.Status, text => text.Contains("is unreachable"), Soon);
+        Assert.Contains("fix: Create a mesh or join one", (await Node3.MeshNet("doctor")).Stdout);
+        string joined = (await Node3.Join()).Output;
+        Assert.Contains("meshnet node rm", joined);
+        Assert.DoesNotMatch("paths: .*docker-node3", joined);
 
         string command = "";
         foreach (LabHost host in (LabHost[])[Node1, Node3])
@@ -78,7 +82,7 @@ public sealed class RemovalTests : IAsyncLifetime
                 await Eventually.Becomes("advice", host.Status, text => text.Contains("was reset"), Soon);
             command = status.Split('\'').First(part => part.StartsWith("meshnet node rm", StringComparison.Ordinal));
             string doctor = (await host.MeshNet("doctor")).Stdout;
-            Assert.Contains(command, doctor);
+            Assert.Matches($"fix: .*{command}", doctor);
             Assert.DoesNotContain("a firewall drops", doctor);
         }
 
