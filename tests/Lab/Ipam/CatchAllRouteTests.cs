@@ -25,6 +25,8 @@ public sealed class CatchAllRouteTests : IAsyncLifetime
             ip link set vpn0-far up
             ip route add 0.0.0.0/1 dev vpn0
             ip route add 128.0.0.0/1 dev vpn0
+            # Docker 28 accepts subnets under 0.0.0.0/1. Every engine rejects those under this route.
+            ip route add 10.0.0.0/7 dev vpn0
             """)).Output;
         _ = (await _lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
 
