@@ -112,7 +112,7 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
                    from site in sites.Index()
                    let outcome = outcomes[site.Index][row.Index]
                    let expected = row.Item.ExpectedAt(site.Item)
-                   where outcome != expected
+                   where !row.Item.Accepts(site.Item, outcome)
                    select $"{row.Item.Name}: {site.Item.Name} gives '{outcome}', not '{expected}'",
             ];
             Assert.True(differences.Length == 0, string.Join('\n', differences));

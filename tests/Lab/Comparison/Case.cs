@@ -8,5 +8,11 @@ internal sealed record Case(string Name, string OnBridge, Func<Site, Task<string
     /// <summary>A known difference: the outcome where a container has eth0 and eth1. Null if it is the bridge's.</summary>
     public string? OnTwoInterfaces { get; init; }
 
+    /// <summary>What the bridge of some engines gives instead. It is never accepted from a mesh network.</summary>
+    public string? OnSomeBridges { get; init; }
+
+    public bool Accepts(Site site, string outcome) =>
+        outcome == ExpectedAt(site) || (!site.Network.IsMesh && outcome == OnSomeBridges);
+
     public string ExpectedAt(Site site) => site.Network.HasTwoInterfaces ? OnTwoInterfaces ?? OnBridge : OnBridge;
 }

@@ -18,7 +18,11 @@ internal static class DnsCases
         new("dig @server reaches that server and no other", "NOERROR REFUSED REFUSED", async site => await (await WithDns(site)).Run(
             $"for name in wiki.annex.test wiki.office.test db; do dig +tries=1 @{site.Network.Annex} $name | sed -n 's/.*status: \\([A-Z]*\\).*/\\1/p'; done")),
         new("containers resolve beside --dns", "server", async site => await (await WithDns(site)).Run("curl -s -m 5 db")),
-        new("--dns works on an internal network", "198.51.100.7", async site => await (await Isolated(site)).FirstOutput()),
+        new("--dns works on an internal network", "198.51.100.7", async site => await (await Isolated(site)).FirstOutput())
+        {
+            // The first fix of CVE-2024-29018, which Debian's 20.10 has since deb12u2, forwards no query from there.
+            OnSomeBridges = "",
+        },
         new("an internal network with --dns resolves nothing outside", "", async site => await (await Isolated(site)).Run($"{Dig} outside.example")),
         new("a name on a bridge that sorts first is the bridge's, from the first instruction on", "a-local", async site => await (await OnThree(site)).FirstOutput()),
         new("a name on a bridge that sorts last is the shared network's", "server", async site => await (await OnThree(site)).RunUntilOutput("curl -s -m 5 cache")),
