@@ -30,6 +30,15 @@ public static class ContainerResolverFile
 
     public static void Redirect(string path) => Edit(path, text => ResolverFile.Redirect(text, Resolver));
 
+    /// <summary>A file that is gone, or that the container has filled with something else, is left alone.</summary>
+    public static void Append(string path, ImmutableArray<DnsFallback> fallbacks)
+    {
+        if (!CurrentServers(path).IsEmpty)
+        {
+            Edit(path, text => ResolverFile.Append(text, Resolver, fallbacks));
+        }
+    }
+
     public static void Restore(string path) => Edit(path, ResolverFile.Restore);
 
     private static void Edit(string path, Func<string, string> edit)

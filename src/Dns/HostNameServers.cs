@@ -9,6 +9,14 @@ public sealed class HostNameServers(NameServerSettings settings)
 
     private volatile IReadOnlyList<IPEndPoint> _given = settings.Upstreams;
 
+    /// <summary>Those that a container can query itself, also if the host asks them through systemd-resolved.</summary>
+    public static IEnumerable<IPAddress> ForContainers(NameServerSettings settings) =>
+        new[] { settings.HostResolverFile, "/run/systemd/resolve/resolv.conf" }
+            .SelectMany(file => new HostNameServers(new() { HostResolverFile = file }).Current())
+            .Select(server => server.Address)
+            .Where(server => !IPAddress.IsLoopback(server))
+            .Distinct();
+
     public void Use(IReadOnlyList<IPEndPoint> servers) => _given = servers;
 
     /// <summary>Empty if none is configured and the file is missing.</summary>

@@ -32,6 +32,7 @@ internal sealed class NameServer : INameServer
     private readonly SandboxResolver _resolver;
     private readonly DatagramService _datagrams;
     private readonly SandboxServers _servers;
+    private readonly EngineFallback? _fallback;
     private readonly DnsProbe _probe;
     private readonly SharedParts _shared;
     private Task _applying = Task.CompletedTask;
@@ -41,6 +42,7 @@ internal sealed class NameServer : INameServer
     private volatile string? _error;
     private volatile bool _isProbeLost;
     private volatile IPAddress? _bypass;
+    private volatile bool _isFallbackDue;
     private bool _wasChecked;
     private bool _closed;
     private Task? _disposal;
@@ -56,7 +58,14 @@ internal sealed class NameServer : INameServer
             ? new(datagrams, listener)
             : SandboxSockets.Open(@namespace);
         _servers = servers;
-        _rules = new SandboxRules(@namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, servers.Fallbacks, settings.FailOpen);
+        if (sandbox is { EngineResolver: true, ResolverFile: null, HasOwnGateway: true })
+        {
+            _fallback = new(servers.OfEngine.IsEmpty ? [.. HostNameServers.ForContainers(settings)] : servers.OfEngine);
+        }
+
+        ImmutableArray<DnsFallback> fallbacks = _fallback?.For(table) ?? servers.Fallbacks;
+        _rules = new SandboxRules(
+            @namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, fallbacks, settings.FailOpen);
         _probe = new DnsProbe(@namespace);
         _virtual = new VirtualIpRules(@namespace, sandbox.Path);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
@@ -124,7 +133,7 @@ internal sealed class NameServer : INameServer
         lock (_lock)
         {
             // A closed server's namespace may be gone, or be another server's. Most sandboxes have no virtual IPs, and need no thread.
-            if (_closed || (!_areRulesMissing && virtualIps.IsEmpty && _virtual.AreEmpty))
+            if (_closed || (!_areRulesMissing && !_isFallbackDue && virtualIps.IsEmpty && _virtual.AreEmpty))
             {
                 return Task.FromResult(new SandboxRepairs(new(), new()));
             }
@@ -198,10 +207,12 @@ internal sealed class NameServer : INameServer
             }
 
             _probe.Send();
+            // Not at the first check: entrypoints that parse resolv.conf may expect Docker's one server.
+            _isFallbackDue = _wasChecked && _fallback?.IsStale(_resolver.Table) == true;
             // A service may have ended while no daemon ran, and a container may get its virtual IP's address later.
             bool hasInherited = !_wasChecked && _virtual.FindInherited();
             _wasChecked = true;
-            if (hasInherited || _virtual.AreMissing())
+            if (hasInherited || _isFallbackDue || _virtual.AreMissing())
             {
                 _shared.Drifted?.Invoke(Path);
             }
@@ -226,6 +237,11 @@ internal sealed class NameServer : INameServer
         KernelResult result = new();
         if (!_areRulesMissing)
         {
+            if (_isFallbackDue)
+            {
+                result.Try(KernelObject.Rules, SandboxRules.Table, UpdateFallback);
+            }
+
             return result;
         }
 
@@ -238,6 +254,8 @@ internal sealed class NameServer : INameServer
         _error = $"its nftables rules were removed and cannot be restored: {result.Faults[0].Message}";
         return result;
     }
+
+    private void UpdateFallback() => _fallback?.Update(_resolver.Table, _rules);
 
     private async Task WatchAsync(params Task[] services)
     {
@@ -321,8 +339,11 @@ internal sealed class NameServer : INameServer
         {
             // The proxy addresses in the file lead nowhere without the rules.
             RestoreResolverFile();
+            return;
         }
-        else if (!isHandedOver && (_sandbox.EngineResolver || _servers.HasFallback))
+
+        UpdateFallback();
+        if (!isHandedOver && (_sandbox.EngineResolver || _servers.HasFallback))
         {
             _rules.FailOpen();
         }
@@ -330,6 +351,7 @@ internal sealed class NameServer : INameServer
 
     private void RestoreResolverFile()
     {
+        _fallback?.Remove(_resolver.Table);
         if (OwnResolverFile is { } file && File.Exists(file))
         {
             ContainerResolverFile.Restore(file);

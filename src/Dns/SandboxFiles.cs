@@ -50,7 +50,8 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
         Directory.CreateDirectory(directory);
         SandboxFile content = new(
             sandbox.Endpoint.ToString(), sandbox.Network.ToString(), sandbox.SandboxPath, sandbox.EngineResolver, sandbox.ResolverFile,
-            IsResolverFileOwn: !sandbox.IsResolverFileForeign, [.. sandbox.Servers.Select(server => server.ToString())], sandbox.HasLocalNetworks);
+            IsResolverFileOwn: !sandbox.IsResolverFileForeign, [.. sandbox.Servers.Select(server => server.ToString())], sandbox.HasLocalNetworks,
+            sandbox.HasOwnGateway);
         string file = FileOf(sandbox.Endpoint);
         File.WriteAllText(file + ".new", JsonSerializer.Serialize(content, SandboxJson.Default.SandboxFile));
         File.Move(file + ".new", file, overwrite: true);
@@ -82,6 +83,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
             IsResolverFileForeign = content.ResolverFile is not null && !content.IsResolverFileOwn,
             Servers = content.Servers is { Length: > 0 } servers ? [.. servers.Select(server => IPAddress.Parse(server ?? ""))] : [],
             HasLocalNetworks = content.HasLocalNetworks,
+            HasOwnGateway = content.HasOwnGateway,
         };
     }
 }
@@ -90,7 +92,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
 /// <param name="IsResolverFileOwn">Earlier versions did not check ownership, so a resolver file that they recorded is treated as read-only.</param>
 internal sealed record SandboxFile(
     string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false, string?[]? Servers = null,
-    bool HasLocalNetworks = false);
+    bool HasLocalNetworks = false, bool HasOwnGateway = false);
 
 [JsonSourceGenerationOptions(WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(SandboxFile))]

@@ -187,7 +187,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         // A container attached by label gets Docker's resolver later if it joins a plugin network.
         bool hasResolver = sandbox.Place.EngineResolver || request.EngineResolver || request.HasLocalNetworks;
-        sandbox.Place = sandbox.Place with { EngineResolver = hasResolver };
+        bool hasOwnGateway = sandbox.Place.HasOwnGateway && request.HasOwnGateway;
+        sandbox.Place = sandbox.Place with { EngineResolver = hasResolver, HasOwnGateway = hasOwnGateway };
         if (request.ResolverFile is not null)
         {
             sandbox.Place = sandbox.Place with { ResolverFile = request.ResolverFile, IsResolverFileForeign = request.IsResolverFileForeign };
@@ -384,6 +385,11 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
         (KernelResult dns, KernelResult virtualIps) = applied.Repairs;
         sandbox.VirtualIpError = virtualIps.Faults.FirstOrDefault()?.Message;
+        if (!dns.Succeeded && applied.Server.Error is null)
+        {
+            _log.Warning("DNS fallback servers cannot be set in {0}: {1}", PathForLog(sandbox), dns.Faults[0].Message);
+        }
+
         if (dns.Count > 0)
         {
             sandbox.UnverifiedRepair = dns.Add(sandbox.UnverifiedRepair ?? new());

@@ -33,6 +33,12 @@ public sealed record EndpointSandbox(
     /// <summary>The engine has yet to report on the container, so the two values above are not known.</summary>
     public bool IsPending { get; init; }
 
-    public NameSandbox Place =>
-        new(SandboxPath, EngineResolver, ResolverFile) { IsResolverFileForeign = IsResolverFileForeign };
+    /// <summary>Any egress for this endpoint is through a gateway of ours that Docker does not know.</summary>
+    public bool HasOwnGateway { get; init; }
+
+    public NameSandbox Place => new(SandboxPath, EngineResolver, ResolverFile)
+    {
+        IsResolverFileForeign = IsResolverFileForeign,
+        HasOwnGateway = HasOwnGateway,
+    };
 }

@@ -55,6 +55,9 @@ public sealed record NameSandbox(string Path, bool EngineResolver, string? Resol
 {
     /// <inheritdoc cref="EndpointSandbox.IsResolverFileForeign"/>
     public bool IsResolverFileForeign { get; init; }
+
+    /// <inheritdoc cref="EndpointSandbox.HasOwnGateway"/>
+    public bool HasOwnGateway { get; init; }
 }
 
 /// <summary>Counters of this host's DNS servers since the daemon started.</summary>

@@ -118,10 +118,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         {
             if (joining.Sandbox is { } sandbox)
             {
-                _saved.Put(endpoint, sandbox);
+                bool hasOwnGateway = joining.UsesOwnGateway && !endpoint.Network.HasNatGateway;
+                _saved.Put(endpoint, sandbox with { HasOwnGateway = hasOwnGateway && sandbox.EngineResolver });
                 OnStarted(endpoint.ContainerId);
                 endpoint.JoinedPath = sandbox.Path;
-                endpoint.NeedsProcess = joining.UsesOwnGateway && !endpoint.Network.HasNatGateway;
+                endpoint.NeedsProcess = hasOwnGateway;
                 endpoint.ProcessId = null;
                 endpoint.HasExited = false;
                 endpoint.IsLeaving = false;

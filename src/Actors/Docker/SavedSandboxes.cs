@@ -30,6 +30,7 @@ internal sealed class SavedSandboxes(ISandboxMemory memory, ProblemReporter prob
             Save(new(endpoint.Id, endpoint.NetworkId, place.Path, place.EngineResolver, place.ResolverFile)
             {
                 IsResolverFileForeign = place.IsResolverFileForeign,
+                HasOwnGateway = place.HasOwnGateway,
                 IsPending = true,
             });
         }

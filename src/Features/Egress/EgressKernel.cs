@@ -11,9 +11,6 @@ namespace MeshNet.Features.Egress;
 
 internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 {
-    /// <summary>Docker reads the second file if the first names only systemd-resolved's stub.</summary>
-    private static readonly string[] s_resolverFiles = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];
-
     private readonly EgressHost _rules = new(host, TimeProvider.System);
     private readonly SavedRulesets _saved = new(SavedRulesets.Usual);
 
@@ -34,9 +31,7 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 
     public EgressSite ReadSite()
     {
-        IEnumerable<IPAddress> resolvers = s_resolverFiles
-            .SelectMany(file => new HostNameServers(new() { HostResolverFile = file }).Current())
-            .Select(server => server.Address)
+        IEnumerable<IPAddress> resolvers = HostNameServers.ForContainers(new())
             .Concat((DockerdConfiguration.Find()?.List("dns") ?? []).Select(AddressText.Address).OfType<IPAddress>())
             .Where(server => !IPAddress.IsLoopback(server) && !server.IsIPv6LinkLocal && !server.IsIPv4MappedToIPv6);
         return new(EgressLinks.LocalRanges(host.Netlink), [.. resolvers.Distinct()]);

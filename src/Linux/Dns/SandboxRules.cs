@@ -38,9 +38,10 @@ public sealed class SandboxRules : IDisposable
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
 
     private readonly NetworkNamespace _sandbox;
-    private readonly Func<bool, string> _rules;
+    private readonly Func<ImmutableArray<DnsFallback>, bool, string> _rules;
     private readonly Socket _datagrams;
     private readonly SocketAsyncEventArgs _beat = new();
+    private ImmutableArray<DnsFallback> _fallbacks;
     private bool _sending;
 
     /// <param name="datagrams">The UDP socket for queries; heartbeats are sent from it.</param>
@@ -54,7 +55,8 @@ public sealed class SandboxRules : IDisposable
         IPEndPoint udp = (IPEndPoint)datagrams.LocalEndPoint!;
         IPEndPoint tcp = (IPEndPoint)listener.LocalEndPoint!;
         IPAddress[] others = [.. otherServers];
-        _rules = rewritesReplies => Rules(udp, tcp, others, fallbacks, failOpen, rewritesReplies);
+        _fallbacks = fallbacks;
+        _rules = (current, rewritesReplies) => Rules(udp, tcp, others, current, failOpen, rewritesReplies);
         _beat.SetBuffer(new byte[1]);
         _beat.RemoteEndPoint = new IPEndPoint(Resolver, BeatPort);
         _beat.Completed += (_, _) => Volatile.Write(ref _sending, false);
@@ -62,7 +64,19 @@ public sealed class SandboxRules : IDisposable
 
     /// <summary>Replaces the table's contents with the rules, in one transaction.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void Install()
+    public void Install() => Install(_fallbacks);
+
+    /// <summary>Installs the rules again if these are other fallbacks than they have.</summary>
+    public void Use(ImmutableArray<DnsFallback> fallbacks)
+    {
+        if (!fallbacks.SequenceEqual(_fallbacks))
+        {
+            Install(fallbacks);
+            _fallbacks = fallbacks;
+        }
+    }
+
+    private void Install(ImmutableArray<DnsFallback> fallbacks)
     {
         try
         {
@@ -74,7 +88,8 @@ public sealed class SandboxRules : IDisposable
             Write(rewritesReplies: false);
         }
 
-        void Write(bool rewritesReplies) => NftablesRunner.Replace($"ip {Table}", _rules(rewritesReplies), _sandbox);
+        void Write(bool rewritesReplies) =>
+            NftablesRunner.Replace($"ip {Table}", _rules(fallbacks, rewritesReplies), _sandbox);
     }
 
     public void Remove() => NftablesTable.Delete($"ip {Table}", _sandbox);

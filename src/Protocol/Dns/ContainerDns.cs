@@ -20,6 +20,9 @@ public sealed record ContainerDns
     /// <summary>The host path of its /etc/resolv.conf; empty if it has none.</summary>
     public string ResolverFile { get; init; } = "";
 
+    /// <summary>The engine created that file for this container, so it may be written.</summary>
+    public bool IsResolverFileOwn { get; init; }
+
     /// <summary>The engine's report is still to come, so queries that depend on it wait.</summary>
     public bool IsPending { get; init; }
 

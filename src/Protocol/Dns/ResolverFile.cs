@@ -58,7 +58,21 @@ public static class ResolverFile
         return Join(lines);
     }
 
-    /// <summary>The file as it was before <see cref="Redirect"/>; any other text comes back unchanged.</summary>
+    /// <summary>
+    /// The same file with the fallbacks after <paramref name="server"/>, unless the container has listed other servers.
+    /// </summary>
+    public static string Append(string text, IPAddress server, ImmutableArray<DnsFallback> fallbacks)
+    {
+        string original = Restore(text);
+        if (fallbacks.IsEmpty || !NameServers(original).SequenceEqual([server]))
+        {
+            return original;
+        }
+
+        return Join([.. Lines(original), Begin, .. fallbacks.Select(one => $"{Keyword} {one.Proxy}"), End]);
+    }
+
+    /// <summary>Undoes <see cref="Redirect"/> and <see cref="Append"/>; any other text comes back unchanged.</summary>
     public static string Restore(string text)
     {
         string[] lines = Lines(text);

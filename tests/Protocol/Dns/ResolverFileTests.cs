@@ -38,6 +38,19 @@ public sealed class ResolverFileTests
         Assert.DoesNotContain("ndots:0", redirected, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Fallbacks_are_appended_once_and_only_to_a_file_that_lists_the_server_alone()
+    {
+        const string Dockers = "nameserver 127.0.0.11\noptions ndots:0\n";
+        ImmutableArray<DnsFallback> fallbacks = ResolverFile.Fallbacks([IPAddress.Parse("192.0.2.1")]);
+        string once = ResolverFile.Append(Dockers, Server, fallbacks);
+
+        Assert.Equal("127.0.0.11 240.0.0.11", string.Join(' ', ResolverFile.NameServers(once)));
+        Assert.Equal(once, ResolverFile.Append(once, Server, fallbacks));
+        Assert.Equal(Dockers, ResolverFile.Append(once, Server, []));
+        Assert.Equal(Dockers + Original, ResolverFile.Append(once + Original, Server, fallbacks));
+    }
+
     [Theory]
     [InlineData(Original)]
     [InlineData("")]

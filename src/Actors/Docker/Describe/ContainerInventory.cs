@@ -52,6 +52,7 @@ internal sealed class ContainerInventory
         {
             Servers = container.DnsServers,
             ResolverFile = container.ResolverFile,
+            IsResolverFileOwn = EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id),
             LocalNetworks = [.. local.Select(RankOf)],
             Priorities = byIsMesh[true].Where(endpoint => endpoint.Priority != 0)
                 .ToImmutableSortedDictionary(endpoint => endpoint.NetworkName, endpoint => endpoint.Priority, StringComparer.Ordinal),
