@@ -23,6 +23,10 @@ public sealed record Member(
 
     /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }
+
+    /// <summary>It is alive, with the name and address of a silent member, as after a reset or a reinstall.</summary>
+    public bool HasTakenPlaceOf(Member silent) =>
+        Status == MemberStatus.Alive && Name == silent.Name && Address.Equals(silent.Address);
 }
 
 /// <summary>A member's SWIM state. None of these affects the data path (I2).</summary>

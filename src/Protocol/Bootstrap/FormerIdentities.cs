@@ -14,8 +14,8 @@ public static class FormerIdentities
             .. from former in view.Members.Values
                // Behind NAT, a host at another site may have the same name and address.
                where former.Status == MemberStatus.Dead && !removed.Contains(former.Id) && !former.IsOutboundOnly
-               join live in view.Members.Values on (former.Name, former.Address) equals (live.Name, live.Address)
-               where live.Status == MemberStatus.Alive
+               from live in view.Members.Values
+               where live.HasTakenPlaceOf(former)
                select (former.Id, live.Id),
         ];
         return pairs.Length > 0 && pairs.Min(pair => pair.Live) == view.Self ? [.. pairs.Select(pair => pair.Former).Distinct()] : [];

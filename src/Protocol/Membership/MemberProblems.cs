@@ -68,7 +68,7 @@ public static class MemberProblems
         Problem Describe(Member member)
         {
             (string host, string address) = (member.Name, $"{member.Address}");
-            if (view.Members.Values.Any(other => HasTakenPlace(other, member)))
+            if (view.Members.Values.Any(other => other.HasTakenPlaceOf(member)))
             {
                 return s_formerIdentity.Raise(host, (host, address, id: member.Id.ToShortString()));
             }
@@ -79,7 +79,4 @@ public static class MemberProblems
 
         static string Names(IEnumerable<Member> members) => Printable.List([.. members.Select(member => member.Name).Order(StringComparer.Ordinal)]);
     }
-
-    private static bool HasTakenPlace(Member live, Member former) =>
-        live.Status == MemberStatus.Alive && live.Name == former.Name && live.Address.Equals(former.Address);
 }
