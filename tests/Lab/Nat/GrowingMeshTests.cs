@@ -212,6 +212,8 @@ public sealed class GrowingMeshTests
         Assert.DoesNotContain("this host is behind", (await waiting).Output, StringComparison.Ordinal);
         await Shell(nat[hosts], $"meshnet join {nat[1].Address}");
         await nat.Sees(1, hosts, "directly", row => row.Path == "direct");
+        // The removal needs the other site's vote, and the server sees that site before this host does.
+        await nat.Sees(2, hosts, "alive", row => row.Status == "alive");
         await Shell(nat[2], $"meshnet node rm {lost} --assert-off");
 
         await Eventually.Becomes("the network is back", nat[1].Networks, all => all.Contains(NatLab.Network), NatLab.Timeout);
