@@ -99,7 +99,8 @@ public sealed class EngineNetworks(EngineAdapter engine)
             // An endpoint without a container is identified by its name.
             string target = attachment.ContainerId.Length == 0 ? attachment.ContainerName : attachment.ContainerId;
             await engine.DisconnectAsync(network.Id, target, cancellation).ConfigureAwait(false);
-            done.Add($"disconnected {attachment.ContainerName} from network {network.Name}");
+            done.Add($"disconnected {attachment.ContainerName} from network {network.Name}; "
+                + "to use a mesh again, recreate it");
         }
     }
 
