@@ -69,7 +69,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
                 $"the state of host {identity.Name} ({identity.Id.ToShortString()}) was made on another machine: {difference}. If this is the same "
                 + "machine, or the other one is off for good, run 'meshnet confirm-machine' and start the daemon. If this is a copy, make it a new host: "
                 + "run 'meshnet reset --force', start the daemon, then run 'meshnet join', "
-                + $"with '--replace {ShellCommand.Word(identity.Name)}' only if the original is gone");
+                + $"with '--replace {identity.Id.ToShortString()}' only if the original is gone");
         }
 
         uint last = Row(EpochKey) is { } row ? DecodeEpoch(row) : 0;
@@ -79,7 +79,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
             throw new StoreException(
                 $"the state database of host {identity.Name} ends with start {last}, but there was a start {seen}: it was restored from an older copy, and other hosts may "
                 + "rely on state that it has lost. Make this a new host: run 'meshnet reset --force', start the daemon, then run 'meshnet join' "
-                + $"with '--replace {ShellCommand.Word(identity.Name)}'");
+                + $"with '--replace {identity.Id.ToShortString()}'");
         }
 
         uint epoch = last + step;

@@ -17,7 +17,8 @@ internal static class MeshJoinCommand
         Option<string> external = MeshCommands.AdvertiseExternal();
         Option<string> replace = new("--replace")
         {
-            Description = "This host's name in the mesh before it was reinstalled: that member is removed, as with 'node rm --assert-off'",
+            Description = "This host's name or id before it was reinstalled: that member is removed, "
+                + "as with 'node rm --assert-off'",
             DefaultValueFactory = _ => "",
         };
         Option<string?> wait = new("--wait")

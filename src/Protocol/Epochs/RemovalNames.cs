@@ -30,9 +30,17 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
         return Find(name).Target?.Node == node ? ShellCommand.Word(name) : node.ToShortString();
     }
 
-    /// <summary>Whether this host is the only one that the mesh has ever known by this name.</summary>
-    public bool IsOnlySelf(string text) =>
-        All().Where(node => HostNames.Matches(node.Name, text)).Select(node => node.Node).SequenceEqual([context.Self]);
+    /// <summary>
+    /// Whether the text is a name that only this host has ever had, or the short id of a host that the mesh never knew,
+    /// as after a join that was shut out.
+    /// </summary>
+    public bool NamesNoFormerIdentity(string text)
+    {
+        bool isShortId = text.Length == context.Self.ToShortString().Length && text.All(char.IsAsciiHexDigit);
+        IEnumerable<RemovalTarget> named = All().Where(node => HostNames.Matches(node.Name, text));
+        return named.Select(node => node.Node).SequenceEqual([context.Self])
+            || (isShortId && HostNames.Find(All(), text, node => (node.Node, node.Name)).Length == 0);
+    }
 
     /// <summary>The node left by itself and nothing waits for it. If its leave went unconfirmed, it told its operator to remove it.</summary>
     public bool HasLeft(RemovalTarget target) =>

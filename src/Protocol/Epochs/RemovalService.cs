@@ -21,7 +21,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     internal void Request(long request, RemoveNodes asked, TokenService tokens)
     {
-        string[] named = [.. asked.Nodes.Where(text => !asked.IsReplacement || !_names.IsOnlySelf(text))];
+        string[] named = [.. asked.Nodes.Where(text => !asked.IsReplacement || !_names.NamesNoFormerIdentity(text))];
         if (named.Length == 0)
         {
             context.Outbox.Reply(request, new NodesRemoved("no former identity of this host is known here"));

@@ -15,7 +15,8 @@ internal sealed class KeyError(MeshContext context)
 
     public void End() => _problem = null;
 
-    public void LeftOut() => Begin(KeyProblems.LeftOut.Raise("", (count: $"{Keyring.KeysMax - 1}", host: ShellCommand.Word(context.Table.NameOf(context.Self)))));
+    public void LeftOut() =>
+        Begin(KeyProblems.LeftOut.Raise("", (count: $"{Keyring.KeysMax - 1}", id: context.Self.ToShortString())));
 
     public void UnknownMaker(NodeId by) => Begin(KeyProblems.UnknownMaker, by);
 

@@ -2,11 +2,12 @@ namespace MeshNet.Protocol.Keys;
 
 public static class KeyProblems
 {
-    public static readonly ProblemType<(string count, string host)> LeftOut = new(
+    public static readonly ProblemType<(string count, string id)> LeftOut = new(
         "key-missed",
         Severity.Critical,
         "the mesh's key was rotated without this host, because it had been removed, was offline for too long or for more than {count} rotations, or was joining with the old "
-            + "token: to use it again, run 'meshnet reset --force', start the daemon, then join with what 'meshnet token' prints on another host, and --replace {host}",
+            + "token: to use it again, run 'meshnet reset --force', start the daemon, "
+            + "then join with what 'meshnet token' prints on another host, and --replace {id}",
         Remedy.Fix("meshnet reset --force"))
     {
         MessageHasAdvice = true,
@@ -57,7 +58,7 @@ public static class KeyProblems
         "key-locks-host-out",
         Severity.Warning,
         "{host} joined with an old token while the mesh's key was being rotated, and is shut out: run 'meshnet reset --force' there, start the daemon, and join with what "
-            + "'meshnet token' prints here, and with --replace and its name",
+            + "'meshnet token' prints here, and with --replace and its id",
         Remedy.Inspect("meshnet token"))
     {
         MessageHasAdvice = true,

@@ -55,6 +55,6 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         Quarantine(
             $"other hosts know of start {claimed.Incarnation.Epoch} of this host at {claimed.Address}, but this is start {epoch} at "
             + $"{context.Table.Self.Address}: its state was restored from an older copy, or another machine runs a copy of it. It allocates no addresses "
-            + $"until it has an id of its own. {RejoinAdvice.For(context.Identity.Name)}");
+            + $"until it has an id of its own. {RejoinAdvice.For(context.Identity.Id)}");
     }
 }

@@ -56,7 +56,7 @@ internal sealed class EchoGuard(MeshContext context)
         Quarantine =
             $"this host is in quarantine: {context.Table.NameOf(peer)} has this host's records up to version {version}, and this host's own store "
             + "lacks some of them: the store was restored from an older copy, or another machine runs a copy of it. "
-            + RejoinAdvice.For(context.Table.NameOf(context.Self));
+            + RejoinAdvice.For(context.Self);
         QuarantineRows.Write(context.Outbox, Quarantine, isClone: false);
         context.Outbox.Warn(Quarantine);
     }

@@ -22,6 +22,7 @@ internal static class UnreadableRecords
     /// </summary>
     public static string? ReasonToRetire(NodeLog own, DamagedRows rows) => rows.HasLostGrants || own.Unreadable.Keys.Any(key => key.Kind == RecordKind.GrantTaken)
         ? "this host is in quarantine: its store has lost the record of which addresses other hosts granted to it. Check the disk, then run "
-            + "'meshnet reset --force', start the daemon, and run 'meshnet join' with --replace and this host's name, then recreate its containers"
+            + "'meshnet reset --force', start the daemon, and run 'meshnet join' "
+            + $"with '--replace {own.Owner.ToShortString()}', then recreate its containers"
         : null;
 }

@@ -16,7 +16,8 @@ internal static class ProblemExamples
         ["host-quarantined"] = "other hosts know of start {7} of this host at {192.168.205.12:7947}, but this is start {5} at {192.168.205.12:7947}: its state was restored "
             + "from an older copy, or another machine runs a copy of it. It allocates no addresses until it has an id of its own. {}Until it has rejoined, its containers "
             + "may fail to resolve names on other hosts, and one that is stopped cannot start again. If a copy runs, this host may be the "
-            + "original: then reset the copy first. Here, run 'meshnet reset --force', start the daemon, then run 'meshnet join' with '--replace {docker-node3}', and "
+            + "original: then reset the copy first. Here, run 'meshnet reset --force', start the daemon, "
+            + "then run 'meshnet join' with '--replace {c2775e10}', and "
             + "recreate this host's containers. Leave out --replace if another machine keeps running under this node id",
         ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
         ["host-removed"] = "this host was removed from the mesh ({}by {docker-node1}): "

@@ -18,6 +18,8 @@ public sealed class ShutOutGroupTests
         RejectTwice(2, 3, 4);
         Assert.Equal(HostPhase.ShutOut, Phase);
         Assert.Equal(KeyProblems.LeftOut, _mesh.Report(0).Error?.Type);
+        // Not its name, which a replacement may have by now.
+        Assert.Contains($"--replace {_mesh.Cluster.Nodes[0].ToShortString()}", $"{_mesh.Report(0).Error}");
 
         _mesh.Cluster.Heal();
         _mesh.Pass(2);

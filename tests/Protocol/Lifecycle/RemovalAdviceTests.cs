@@ -50,6 +50,16 @@ public sealed class RemovalAdviceTests
     }
 
     [Fact]
+    public void A_replacement_accepts_an_unknown_id_but_not_an_unknown_name()
+    {
+        LockoutMesh mesh = new(3);
+
+        Assert.StartsWith("no former", Run(mesh, new(["0badcafe"], AssertOff: true) { IsReplacement = true }));
+        long mistyped = mesh.Cluster.Send(0, new RemoveNodes(["hots2"], AssertOff: true) { IsReplacement = true });
+        Assert.StartsWith("there is no host", Assert.IsType<Refused>(mesh.Cluster.Answer(mistyped)).Reason);
+    }
+
+    [Fact]
     public void A_name_may_differ_in_case_and_lack_its_domain_but_an_exact_one_comes_first()
     {
         LockoutMesh mesh = new(5);

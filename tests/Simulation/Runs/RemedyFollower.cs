@@ -78,7 +78,8 @@ internal sealed class RemedyFollower(World world, Workload workload)
         switch (command.Split(' ', '\''))
         {
             case ["reset", ..]:
-                Reset(host, message.Contains($"--replace {host.Name}", StringComparison.Ordinal) ? host.Name : null);
+                string id = host.Id.ToShortString();
+                Reset(host, message.Contains($"--replace {id}", StringComparison.Ordinal) ? id : null);
                 break;
             case ["leave"]:
                 host.Leave();

@@ -55,7 +55,7 @@ public sealed class RemovalProcedure(RemoveNodes command, ProcedureTimes times) 
     private IEnumerable<HostStep> RefuseReachable(Member self, Member member, string text, Member[] meant)
     {
         bool canDial = !member.IsOutboundOnly && !self.IsOutboundOnly;
-        bool wasOwnId = command.IsReplacement && command.Nodes.Contains($"{member.Id}");
+        bool wasOwnId = command.IsReplacement && (text == $"{member.Id}" || text == member.Id.ToShortString());
         bool isFormer = member.Address.Equals(self.Address) && (canDial || wasOwnId);
         if (command is { Force: true, AssertOff: false } || member.Status == MemberStatus.Dead || isFormer)
         {
@@ -76,7 +76,8 @@ public sealed class RemovalProcedure(RemoveNodes command, ProcedureTimes times) 
 
     private string Reachable(string host) => command switch
     {
-        { IsReplacement: true } => $"{host} is reachable, so it is not off: take it out with 'meshnet leave' there",
+        { IsReplacement: true } => $"{host} is reachable, so it stays a member: "
+            + "'meshnet node ls' shows whether a former identity is left to remove",
         { AssertOff: true } => $"{host} is reachable, so it is not off: leave out --assert-off, "
             + "and it gives up its addresses when it learns of its removal",
         _ => $"{host} is reachable, and removing it would cut its containers off: to take it out, "
