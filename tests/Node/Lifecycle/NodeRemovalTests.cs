@@ -21,7 +21,8 @@ public sealed class NodeRemovalTests : DaemonTest
 
         string answer = await daemon.JoinAsync(Join with { Replace = "former" }, default);
 
-        Assert.Contains(removed ? "; removed former" : "former (192.0.2.30:7946) is reachable, so it is not off", answer, StringComparison.Ordinal);
+        string expected = removed ? "; removed former" : "former (192.0.2.30:7946) is reachable, so it stays a member";
+        Assert.Contains(expected, answer, StringComparison.Ordinal);
         Assert.Equal(removed, _world.Node.Asked.Any(asked => asked is RemoveNodes { AssertOff: true }));
         Assert.Equal("ready", (await daemon.StatusAsync(default)).State);
         await daemon.DisposeAsync();
