@@ -186,8 +186,10 @@ internal sealed class RemoteEndpoints
     {
         if (!view.Nodes.TryGetValue(host, out NodeRecord? owner))
         {
+            string id = host.ToShortString();
             return new VxlanRoute.None(
-                $"its host {host.ToShortString()} has not announced its address yet, or another host has taken it");
+                $"its host {id} has not announced its address yet, or another host has taken it: "
+                + $"if {id} was reset or is gone for good, run 'meshnet node rm {id} --assert-off'");
         }
 
         IPAddress own = view.Nodes[view.Self].Vtep;

@@ -18,7 +18,7 @@ internal static class JoinFailure
         SocketError.AccessDenied => $"This host's own firewall forbids packets to port {contact.Port}: allow them",
         SocketError.NetworkUnreachable => "This host has no route to that address: see 'ip route'",
         _ => $"TCP port {contact.Port} gives no answer either: that host is off, or a firewall or NAT router before it drops the port. If it is behind NAT, either "
-            + $"forward the ports, or let it call this host: while this command runs with --wait, "
+            + "forward the ports, or let it call this host: while this command runs with --wait, "
             + $"run 'meshnet join {own.Address}' there" + LanAdvice(contact, own),
     };
 

@@ -69,6 +69,7 @@ public sealed class NetworkPlannerTests
 
         Assert.Empty(plan.Remotes);
         Assert.Contains("has not announced its address yet", plan.Withheld[Mesh.Endpoint(3)], StringComparison.Ordinal);
+        Assert.Contains($"meshnet node rm {Mesh.Node(7).ToShortString()}", plan.Withheld[Mesh.Endpoint(3)]);
     }
 
     [Theory]

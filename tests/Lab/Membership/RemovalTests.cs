@@ -67,8 +67,14 @@ public sealed class RemovalTests : IAsyncLifetime
     public async Task A_host_that_was_reset_and_joins_without_replace_is_told_how_to_remove_its_former_identity()
     {
         await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters"));
+        _ = (await Node1.CreateNetwork("shared")).Output;
+        await Node1.RunIdle("stayed", "--network", "shared");
+        await Eventually.Becomes("node 3 has the network", Node3.Networks, networks => networks.Length == 1);
+        await Node3.RunIdle("lost", "--network", "shared");
+        await ClusterOracle.Agrees(_lab.Hosts);
         _ = (await Node3.MeshNet("reset", "--force")).Output;
         _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        _ = (await Node3.Docker("rm", "-f", "lost")).Output;
         await Eventually.Becomes("node 3 is missed", Node1.Status, text => text.Contains("is unreachable"), Soon);
         Assert.Contains("fix: Create a mesh or join one", (await Node3.MeshNet("doctor")).Stdout);
         string joined = (await Node3.Join()).Output;
@@ -79,15 +85,21 @@ public sealed class RemovalTests : IAsyncLifetime
         foreach (LabHost host in (LabHost[])[Node1, Node3])
         {
             (string status, _) =
-                await Eventually.Becomes("advice", host.Status, text => text.Contains("was reset"), Soon);
+                await Eventually.Becomes("advice", host.Status, text => text.Contains("one machine"), Soon);
             command = status.Split('\'').First(part => part.StartsWith("meshnet node rm", StringComparison.Ordinal));
             string doctor = (await host.MeshNet("doctor")).Stdout;
             Assert.Matches($"fix: .*{command}", doctor);
             Assert.DoesNotContain("a firewall drops", doctor);
         }
 
+        // Status lists the former identity's containers first, so they need the same advice.
+        (string before, _) =
+            await Eventually.Becomes("a lost endpoint", Node1.Status, text => text.Contains("endpoint lost"), Soon);
+        Assert.Matches($"endpoint lost.*'{command}'", before);
+
         _ = (await Node3.Exec(Booting, command.Split(' '))).Output;
         await Eventually.Becomes("a whole mesh", Node1.Status, text => text.Contains("3 alive of 3"), Soon);
+        await Eventually.Becomes("no lost endpoint", Node1.Status, text => !text.Contains("endpoint lost"), Soon);
     }
 
     [LongTheory]
