@@ -30,7 +30,10 @@ public sealed class UpgradeTests : IAsyncLifetime
         UpgradeFrom(Release.Last, releaseKeepsClient: true);
 
     [LongFact]
-    public Task An_upgrade_can_skip_a_release() => UpgradeFrom(Release.Third, releaseKeepsClient: true);
+    public Task An_upgrade_can_skip_a_release() => UpgradeFrom(Release.Fourth, releaseKeepsClient: true);
+
+    [LongFact]
+    public Task An_upgrade_can_skip_two_releases() => UpgradeFrom(Release.Third, releaseKeepsClient: true);
 
     [LongFact]
     public Task An_upgrade_can_skip_several_releases() => UpgradeFrom(Release.Second, releaseKeepsClient: false);

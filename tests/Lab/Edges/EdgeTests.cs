@@ -159,10 +159,10 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
     [LongFact]
     public async Task A_host_of_the_last_release_serves_through_the_others_until_a_renewal_adds_it()
     {
-        await Release.Last.Install(Nat.Lab);
+        await Release.Fourth.Install(Nat.Lab);
         Afterwards(() => StartAs(isRelease: false));
         await StartAs(isRelease: true);
-        await Says(2, "node ls --json", $"\"{Release.Last.Version}");
+        await Says(2, "node ls --json", $"\"{Release.Fourth.Version}");
         await AddEdge(hosts: [2, 3]);
         await Serve(4, "site", "ingress=443:80@cloud");
         await Serves(443, "site");

@@ -162,7 +162,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
     [LongFact]
     public async Task A_host_of_the_last_release_has_two_interfaces_and_status_says_so()
     {
-        await Release.Last.Install(Nat.Lab);
+        await Release.Fourth.Install(Nat.Lab);
         Afterwards(() => Restart(isRelease: false));
         await Restart(isRelease: true);
         await Create("mixed");
