@@ -16,6 +16,9 @@ public sealed class LabHost(DockerLab lab, int number)
     /// <summary>Its Docker engine as lab/up calls it, for example 20.10 or 28+containerd.</summary>
     public string Engine => lab.EngineOf(number);
 
+    /// <summary>Since version 29, Docker tells a plugin for which container it needs an address.</summary>
+    public bool NamesContainers => int.Parse(Engine[..2], CultureInfo.InvariantCulture) >= 29;
+
     public string Name => $"docker-node{number}";
 
     /// <summary>Its address on the lab's switch. A host in a site has none there.</summary>

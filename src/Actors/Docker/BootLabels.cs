@@ -8,15 +8,15 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Actors.Docker;
 
 /// <summary>
-/// The stored labels of the containers that have an egress list or are watched. After a boot, Docker starts
-/// containers before its API tells anything about them.
+/// The stored labels of the containers that have a policy or an egress list, or are watched. After a boot, Docker
+/// starts containers before its API tells anything about them.
 /// </summary>
 internal sealed class BootLabels
 {
     private static readonly string[] s_kept =
     [
         EgressList.Label, WatchLabel.Name, ComposeNames.ProjectLabel, ComposeNames.ServiceLabel,
-        EngineNames.ServiceLabel, EngineNames.VipLabel,
+        EngineNames.ServiceLabel, EngineNames.VipLabel, EngineNames.AllowLabel,
     ];
 
     private readonly IDurableStore _store;
@@ -44,6 +44,8 @@ internal sealed class BootLabels
 
     public bool HasLists => _byId.Values.Any(labels => labels.ContainsKey(EgressList.Label));
 
+    public bool HasPolicies => _byId.Values.Any(labels => labels.ContainsKey(EngineNames.AllowLabel));
+
     public ImmutableSortedDictionary<string, string>? Of(string id) => _byId.GetValueOrDefault(id);
 
     /// <summary>A container's labels never change.</summary>
@@ -51,7 +53,12 @@ internal sealed class BootLabels
     public void Add(string id, ImmutableSortedDictionary<string, string> labels, bool hasNetworkList = false)
     {
         bool isNeeded = hasNetworkList || labels.ContainsKey(EgressList.Label) || labels.ContainsKey(WatchLabel.Name);
-        if (isNeeded && id.Length > 0 && !_byId.ContainsKey(id))
+
+        // The rows of version 0.5.0 lack the policy.
+        bool isMissing = labels.ContainsKey(EngineNames.AllowLabel)
+            ? Of(id)?.ContainsKey(EngineNames.AllowLabel) != true
+            : isNeeded && !_byId.ContainsKey(id);
+        if (isMissing && id.Length > 0)
         {
             _byId[id] = labels.RemoveRange(labels.Keys.Except(s_kept));
             WireWriter writer = new();

@@ -100,16 +100,11 @@ public static class DockerProblems
         Help = "Docker stores the id of each network with a container, and a recreated network has a new id.",
     };
 
-    public static readonly ProblemType<(string container, string error)> Revived = new(
-        "container-revived", Severity.Notice, "container {container} was started, after Docker's own attempt had failed ({error})", Remedy.None)
-    {
-        Help = "Docker gives up on a restart policy when a start fails; MeshNet retries if the network was the cause.",
-    };
-
     public static readonly ProblemType<(string container, string error)> NotRevived = new(
         "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", Remedy.None)
     {
-        Help = "The container has a restart policy. The daemon keeps trying.",
+        Help = "Docker gives up on a restart policy when a start fails. If the network was the cause, the daemon keeps "
+            + "trying. It then starts the containers that share this one's namespaces or link to it, and the notice ends.",
     };
 
     public static readonly ProblemType<(string what, string error)> CheckFailed = new(

@@ -78,6 +78,9 @@ public sealed record EngineContainerDetails(
     /// <summary>As in <see cref="EngineContainer.NetworkMode"/>.</summary>
     public string NetworkMode { get; init; } = "";
 
+    /// <summary>The names or ids of the containers that must run before it can start.</summary>
+    public ImmutableArray<string> Dependencies { get; init; } = [];
+
     public string ImageId { get; init; } = "";
 
     public string Hostname { get; init; } = "";

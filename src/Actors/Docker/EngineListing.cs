@@ -12,6 +12,16 @@ public sealed record EngineListing(
     public IEnumerable<EngineNetwork> IpamOnlyNetworks =>
         Networks.Where(network => network.Driver != EngineNames.Driver && network.IpamDriver == EngineNames.Driver);
 
+    /// <summary>The containers that are on a mesh network, or will be once they run.</summary>
+    public IEnumerable<EngineContainer> MeshContainers
+    {
+        get
+        {
+            HashSet<string> ours = [.. Ours.SelectMany(network => new[] { network.Id, network.Name })];
+            return Containers.Where(container => NamesOfNetworks(container).Any(ours.Contains));
+        }
+    }
+
     /// <summary>Queries the engine. A network lists an endpoint as long as it exists, whatever its container's state.</summary>
     /// <param name="hasEndpoints">Whether the mesh has a local endpoint on the network with this engine id.</param>
     /// <exception cref="EngineException">A call failed. A partial listing would be worse than none.</exception>

@@ -3,6 +3,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker;
 
@@ -134,6 +135,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             {
                 SetLabels(endpoint, labels);
             }
+            else if (endpoint is { IsAnonymous: true, IsClosed: false } && _stored.HasPolicies)
+            {
+                endpoint.IsClosed = true;
+                _mesh.Tell(new RestrictEndpoint(endpoint.Id, Allow: []), ActorRefs.NoSender);
+            }
         }
 
         _saved.Follow(_running);
@@ -245,10 +251,12 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             foreach (TrackedEndpoint endpoint in container.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
             {
                 FindProcess(endpoint, container, pass);
-                if (isDue)
+                if (isDue || (endpoint.IsClosed && (endpoint.Links is null || pass != Pass.Change)))
                 {
                     ReadSandbox(endpoint, container);
                 }
+
+                ApplyStoredPolicy(endpoint);
             }
         }
 
@@ -260,6 +268,17 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             _saved.KeepOnly(_endpoints);
             Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All });
             RecheckSoon();
+        }
+    }
+
+    private void ApplyStoredPolicy(TrackedEndpoint endpoint)
+    {
+        if (endpoint is { IsClosed: true, ContainerId.Length: > 0 })
+        {
+            endpoint.IsClosed = false;
+            string? label = _stored.Of(endpoint.ContainerId)?.GetValueOrDefault(EngineNames.AllowLabel);
+            RestrictEndpoint policy = new(endpoint.Id, label is null ? null : AllowLabel.Read(label).Rules);
+            _mesh.Tell(policy, ActorRefs.NoSender);
         }
     }
 
@@ -333,7 +352,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         bool lacksAddress = endpoint is { Labels.IsWatched: true, Links: { GatewayLink: { }, GatewayAddresses: [] } };
         endpoint.IsStarting &= endpoint.Links is { } links ? !links.HasGateway || lacksAddress : !endpoint.HasExited;
         _hasChanged |= before != (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
-        if (endpoint.IsStarting)
+        if (endpoint.IsStarting || endpoint.IsClosed)
         {
             RecheckSoon();
         }

@@ -132,6 +132,9 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     /// <summary>The container has joined while Docker's API did not answer.</summary>
     public bool IsAnonymous => JoinedPath is not null && ContainerId.Length == 0 && Labels is null;
 
+    /// <summary>It admits nobody until its container is known, which may be one with a policy.</summary>
+    public bool IsClosed { get; set; }
+
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)
     {
         Labels = AccessLabels.Of(labels);

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Revive;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -9,10 +8,10 @@ namespace MeshNet.Actors.Plugin;
 /// the request is anonymous and gets an unused address. A new container is identified only if it has the name of one
 /// that has ended, whose address it then gets (ADR 34).
 /// </summary>
-/// <param name="probe">Null while the daemon is connected to the engine.</param>
+/// <param name="isConnected">False while dockerd starts its containers at a boot, before its API answers.</param>
 internal sealed class AddressRequestActor(
     MeshActors mesh, IEngine engine, IContainerProcesses processes, PluginOptions options, RequestAddress request, IActorRef caller,
-    EngineProbe? probe, AddressTurn turn)
+    bool isConnected, AddressTurn turn)
     : RequestActor(options.Timeout)
 {
     /// <limit of="Containers" beyond="the others get a new address">Stopped containers per network that are recognised at a restart, before Docker 29 on vfs, btrfs or zfs</limit>
@@ -62,11 +61,13 @@ internal sealed class AddressRequestActor(
             LookUp(ListOthersAsync(former.EngineNetworkId, only), others =>
                 FindStarting(others, rivals => ForwardToMesh(rivals.IsEmpty ? only : "")));
         }
-        else if (!starting.IsEmpty && probe is not null)
+        else if (!starting.IsEmpty && !isConnected)
         {
-            PutOffIfEngineStarts(probe);
+            // They share their former addresses. A refused start would count as stopped, and a prune would delete it.
+            mesh.Mesh.Tell(request with { Candidates = starting }, caller);
+            Finish();
         }
-        else if (starting.IsEmpty && !former.Names.IsEmpty && probe?.Answered.IsCompleted != false)
+        else if (starting.IsEmpty && !former.Names.IsEmpty)
         {
             FindSuccessor(former);
         }
@@ -76,33 +77,11 @@ internal sealed class AddressRequestActor(
         }
     }
 
-    /// <summary>
-    /// A starting dockerd starts all containers with a restart policy at once, and no user waits for them. Refused,
-    /// they are started one at a time by <see cref="ReviveActor"/>, and each gets its own address.
-    /// </summary>
-    private void PutOffIfEngineStarts(EngineProbe asked)
-    {
-        TimeSpan left = asked.Deadline - Context.System.Scheduler.MonotonicClock;
-        asked.Answered.PipeTo(NextReply);
-        Await<bool>("the engine", Decide, _ => Decide(false), left > _options.LockProbe ? left : _options.LockProbe);
-
-        void Decide(bool hasAnswered)
-        {
-            if (hasAnswered)
-            {
-                ForwardToMesh("");
-            }
-            else
-            {
-                Fail(ReviveActor.PutOff);
-            }
-        }
-    }
-
     private void FindSuccessor(FormerContainers former)
     {
         ListNewAsync(former).PipeTo(NextReply);
-        Await<EngineContainer[]>("the engine", OnListed, _ => ForwardToMesh(""), _options.StartProbe);
+        TimeSpan timeout = isConnected ? _options.StartProbe : _options.LookUp;
+        Await<EngineContainer[]>("the engine", OnListed, _ => ForwardToMesh(""), timeout);
 
         void OnListed(EngineContainer[] all) => FindMounted([.. all.Select(one => one.Id)], mounted =>
         {

@@ -18,7 +18,6 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private readonly ILoggingAdapter _log;
     private MeshView? _view;
     private bool _isEngineConnected;
-    private EngineProbe? _probe;
     private AddressTurn? _lastTurn;
 
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
@@ -144,21 +143,11 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Identify(MeshActors mesh, RequestAddress request)
     {
         IActorRef caller = Sender;
-        EngineProbe? probe = _isEngineConnected ? null : Probe();
+        bool isConnected = _isEngineConnected;
         AddressTurn turn = new(_lastTurn);
         _lastTurn = turn;
         Context.ActorOf(PropsFactory.Create(
-            () => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller, probe, turn)));
-    }
-
-    private EngineProbe Probe()
-    {
-        if (_probe is not { Answered.IsCompleted: false })
-        {
-            _probe = EngineProbe.Start(_engine, Context.System.Scheduler.MonotonicClock + _options.StartProbe);
-        }
-
-        return _probe;
+            () => new AddressRequestActor(mesh, _engine, _processes, _options, request, caller, isConnected, turn)));
     }
 
     private void Bind(MeshActors mesh, BindAddress bind)

@@ -21,7 +21,7 @@ public sealed record PluginOptions
     /// <summary>The inspection timeout that identifies a starting container: Docker replies within 3 ms, or not until the start is over.</summary>
     public TimeSpan LockProbe { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>An engine that takes this long to list its new containers is starting, not just busy.</summary>
+    /// <summary>How long an address request waits for a busy engine to list its new containers.</summary>
     public TimeSpan StartProbe { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How many joins may be under way at once.</summary>

@@ -96,6 +96,7 @@ internal static class EngineRecords
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
             Runtime = details.HostConfig?.Runtime ?? "",
             NetworkMode = details.HostConfig?.NetworkMode ?? "",
+            Dependencies = [.. DependenciesOf(details.HostConfig)],
             ImageId = details.Image ?? "",
             Hostname = details.Config?.Hostname ?? "",
             Domainname = details.Config?.Domainname ?? "",
@@ -230,6 +231,17 @@ internal static class EngineRecords
         (ContainerType, _) when action.StartsWith("health_status", StringComparison.Ordinal) => EngineEventKind.ContainerHealthChanged,
         _ => null,
     };
+
+    /// <summary>Those whose namespaces it shares, and the targets of legacy links such as <c>/db:/web/db</c>.</summary>
+    private static IEnumerable<string> DependenciesOf(HostConfig? host)
+    {
+        const string Prefix = "container:";
+        return new[] { host?.NetworkMode, host?.PidMode, host?.IpcMode }.OfType<string>()
+            .Where(mode => mode.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(mode => mode[Prefix.Length..])
+            .Concat(Present(host?.Links).Select(link => link.Split(':')[0]))
+            .Select(name => name.TrimStart('/'));
+    }
 
     /// <summary>A second slash marks a legacy link's name.</summary>
     private static bool IsOwnName(string name) => name.LastIndexOf('/') == 0;

@@ -30,6 +30,9 @@ public sealed record RequestAddress(string PoolId, uint? Address, bool ForGatewa
 {
     /// <summary>The container's name, which Docker sends since version 29; empty if unknown.</summary>
     public string Name { get; init; } = "";
+
+    /// <summary>The ids of the starting containers, if any of them may be the one; the likeliest comes first.</summary>
+    public ValueArray<string> Candidates { get; init; } = [];
 }
 
 public sealed record AddressGranted(uint Address, Block Subnet)

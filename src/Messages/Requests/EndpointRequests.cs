@@ -35,6 +35,13 @@ public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string Conta
     public bool IsNameGenerated { get; init; }
 }
 
+/// <summary>
+/// The policy of an endpoint whose container the engine has not named yet, as at a boot. Answer:
+/// <see cref="Acknowledged"/>.
+/// </summary>
+/// <param name="Allow">Null for none.</param>
+public sealed record RestrictEndpoint(EndpointId Endpoint, ImmutableArray<AllowRule>? Allow) : IMeshRequest;
+
 /// <summary>Details of a joined endpoint, from the engine's events and inspections. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeEndpoint(
     EndpointId Endpoint,

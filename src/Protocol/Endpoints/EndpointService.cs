@@ -89,6 +89,16 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
     }
 
+    public void Restrict(long request, RestrictEndpoint asked)
+    {
+        if (Find(asked.Endpoint) is { Record.ContainerId.Length: 0 } endpoint)
+        {
+            Publish(endpoint with { Record = endpoint.Record with { Allow = asked.Allow } });
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
     public void Describe(long request, DescribeEndpoint asked)
     {
         if (Find(asked.Endpoint) is { } endpoint)

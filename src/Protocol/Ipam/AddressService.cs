@@ -39,7 +39,8 @@ public sealed class AddressService(
                 _firsts.Forget(id);
             }
 
-            Reserve(id, allocator, asked.Address, new(asked.Container, ByLabel: false, asked.Name), (address, reason) =>
+            Tenant tenant = new(asked.Container, ByLabel: false, asked.Name) { Candidates = asked.Candidates };
+            Reserve(id, allocator, asked.Address, tenant, (address, reason) =>
             {
                 if (address is { } found)
                 {
@@ -162,7 +163,7 @@ public sealed class AddressService(
             allocator.Reserve(former, context.Now, tenant.Container, tenant.ByLabel);
             done(former, "");
         }
-        else if (allocator.PredecessorOf(tenant.Name ?? "") is { } inherited)
+        else if (FindInheritance(allocator, tenant) is { } inherited)
         {
             Inherit(id, allocator, inherited, tenant, done);
         }
@@ -212,6 +213,11 @@ public sealed class AddressService(
             };
     }
 
+    /// <summary>The address of an ended container that may not be the same as the one that asks.</summary>
+    private static uint? FindInheritance(AddressAllocator allocator, Tenant tenant) =>
+        allocator.PredecessorOf(tenant.Name ?? "")
+        ?? tenant.Candidates.Select(allocator.FormerOf).FirstOrDefault(former => former is not null);
+
     /// <summary>
     /// A policy admits the predecessor's address until its host has heard of that container's end, and the successor
     /// may have other labels. If such a host does not confirm, the successor gets another address.
@@ -234,10 +240,15 @@ public sealed class AddressService(
 
         void GoOn()
         {
-            bool inherits = unaware.Count == 0
-                && allocator.PredecessorOf(tenant.Name!) == address
-                && context.Table.SetAside(id).All(vip => vip.Address != address);
-            ReserveLater(id, allocator, inherits ? address : null, tenant with { Name = null }, done);
+            if (unaware.Count == 0 && FindInheritance(allocator, tenant) != address)
+            {
+                // Another container has taken the address meanwhile.
+                ReserveLater(id, allocator, null, tenant, done);
+                return;
+            }
+
+            bool inherits = unaware.Count == 0 && context.Table.SetAside(id).All(vip => vip.Address != address);
+            ReserveLater(id, allocator, inherits ? address : null, new(tenant.Container, tenant.ByLabel), done);
         }
     }
 
@@ -376,4 +387,8 @@ public sealed class AddressService(
 /// <summary>The container that an address is for.</summary>
 /// <param name="Container">Its id in the engine; empty if unknown.</param>
 /// <param name="Name">Null or empty if unknown.</param>
-public readonly record struct Tenant(string Container, bool ByLabel, string? Name = null);
+public readonly record struct Tenant(string Container, bool ByLabel, string? Name = null)
+{
+    /// <inheritdoc cref="RequestAddress.Candidates"/>
+    public ValueArray<string> Candidates { get; init; } = [];
+}

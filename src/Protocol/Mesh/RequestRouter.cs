@@ -182,6 +182,7 @@ internal sealed class RequestRouter(
             case BindAddress endpoint: services.Endpoints.Create(request, endpoint); break;
             case JoinEndpoint endpoint: services.Endpoints.Join(request, endpoint); break;
             case DescribeEndpoint endpoint: services.Endpoints.Describe(request, endpoint); break;
+            case RestrictEndpoint restrict: services.Endpoints.Restrict(request, restrict); break;
             case DescribeSharers sharers: services.Endpoints.Describe(request, sharers); break;
             case ReportExits exits: services.Endpoints.Report(request, exits); break;
             case DescribeListening groups: services.Endpoints.Describe(request, groups); break;

@@ -1,3 +1,5 @@
+using MeshNet.Actors.Docker;
+
 namespace MeshNet.Actors.Tests.Docker;
 
 public sealed class ReviveTests : EngineTestKit
@@ -5,6 +7,9 @@ public sealed class ReviveTests : EngineTestKit
     private const string PluginMissing = "failed to create endpoint web on network demo: plugin \"meshnet\" not found";
 
     public ReviveTests() => Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
+
+    private IEnumerable<string> Unrevived =>
+        Reported().Where(problem => problem.Type == DockerProblems.NotRevived).Select(problem => problem.Message);
 
     [Theory]
     [InlineData("always", "demo", PluginMissing, true)]
@@ -21,7 +26,7 @@ public sealed class ReviveTests : EngineTestKit
         Stopped(policy, mode, error);
         Start();
         Assert.Equal(started, Engine.Calls.Contains("start c"));
-        Assert.Equal(started, Notices.Any(notice => notice.StartsWith("container web was started", StringComparison.Ordinal)));
+        Assert.Empty(Unrevived);
     }
 
     [Fact]
@@ -32,13 +37,13 @@ public sealed class ReviveTests : EngineTestKit
         Start();
         Advance(TimeSpan.FromMinutes(10));
         Assert.InRange(Engine.Calls.Count(call => call == "start c"), 15, 30);
-        Assert.Equal("container web may need to be running, but could not be started: remote: network demo is full", Assert.Single(Notices));
+        Assert.Equal("container web may need to be running, but could not be started: remote: network demo is full", Assert.Single(Unrevived));
 
         Engine.Refusals.Clear();
         int before = Engine.Calls.Count(call => call == "start c");
         Advance(TimeSpan.FromSeconds(30));
         Assert.True(Engine.Calls.Count(call => call == "start c") > before);
-        Assert.Contains(Notices, notice => notice.StartsWith("container web was started", StringComparison.Ordinal));
+        Assert.Empty(Unrevived);
     }
 
     [Fact]
@@ -98,7 +103,7 @@ public sealed class ReviveTests : EngineTestKit
         Stopped("always", "demo", PluginMissing);
         Engine.Refusals["inspect c"] = "Docker did not answer within 2 s";
         Start();
-        Assert.Empty(Notices);
+        Assert.Empty(Unrevived);
         Engine.Refusals.Clear();
         Advance(TimeSpan.FromSeconds(1));
         Assert.Contains("start c", Engine.Calls);
@@ -115,13 +120,40 @@ public sealed class ReviveTests : EngineTestKit
         Assert.Contains("start c", Engine.Calls);
     }
 
-    [Fact]
-    public void One_that_shares_the_network_namespace_of_a_mesh_container_is_started()
+    [Theory]
+    [InlineData("demo", "cannot join network of a non running container", true)]
+    [InlineData("demo", "failed to join PID namespace: container d is not running", true)]
+    [InlineData("demo", "Cannot link to a non running container: /pod AS /web/pod", true)]
+    [InlineData("demo", "", false)]
+    [InlineData("bridge", "cannot join network of a non running container", false)]
+    public void One_that_depends_on_a_mesh_container_is_started_once_that_runs(string mode, string error, bool started)
     {
-        Stopped("always", $"container:{Mesh.EngineId('d')}", "cannot join network of a non running container");
-        Engine.Containers.Add(Mesh.Container('d', "pod", mode: "demo"));
+        (string web, string pod) = (Mesh.EngineId('c'), Mesh.EngineId('d'));
+        Stopped("always", "bridge", error);
+        Engine.Details[web] = Engine.Details[web] with { Dependencies = [pod] };
+        Engine.Containers.Add(Mesh.Container('d', "pod", running: false, mode: mode));
+        Engine.Containers.Add(Mesh.Container('e', "other", mode: "demo"));
+        Engine.Details[pod] = Mesh.Details('d', "pod", process: 0);
         Start();
-        Assert.Contains("start c", Engine.Calls);
+        Assert.DoesNotContain("start c", Engine.Calls);
+        Assert.Empty(Unrevived);
+
+        Engine.Details[pod] = Mesh.Details('d', "pod", process: 7);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: pod));
+        Assert.Equal(started, Engine.Calls.Contains("start c"));
+    }
+
+    [Theory]
+    [InlineData(EngineEventKind.ContainerStarted)]
+    [InlineData(EngineEventKind.ContainerDestroyed)]
+    public void The_notice_ends_when_the_user_starts_or_removes_the_container(EngineEventKind action)
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Refusals["start c"] = "remote: network demo is full";
+        Start();
+        Assert.Single(Unrevived);
+        Do(() => Engine.Emit(action, containerId: Mesh.EngineId('c')));
+        Assert.Empty(Unrevived);
     }
 
     [Fact]

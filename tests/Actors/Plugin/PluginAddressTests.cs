@@ -42,6 +42,18 @@ public sealed class PluginAddressTests : PluginTestKit
     }
 
     [Fact]
+    public void At_a_boot_no_start_is_refused_and_the_starting_containers_share_their_addresses()
+    {
+        MakeInside();
+        Former('b', 'c', 'd');
+        Engine.Hold("inspect c");
+        Engine.Hold("inspect d");
+        Engine.Mounted.AddRange([Web, Mesh.EngineId('d')]);
+        Assert.Equal("", Asker());
+        Assert.Equal(Engine.Mounted, Questions<RequestAddress>().Single().Candidates);
+    }
+
+    [Fact]
     public void While_the_engines_api_is_shut_the_only_one_whose_file_system_is_mounted_asks()
     {
         MakeInside();

@@ -167,6 +167,34 @@ public sealed class Resting_addresses
         Assert.Equal(inherits, Assert.IsType<AddressGranted>(_cluster.Answer(start)).Address == former);
     }
 
+    [Theory]
+    [InlineData(false, true, true)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void Containers_that_boot_together_share_their_addresses_unless_a_policy_may_still_admit_one(
+        bool hasPolicy, bool isCut, bool shares)
+    {
+        NetworkId id = _cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        string[] names = ["stopped", "web", "api"];
+        uint[] former = [.. names.Select(name => ((EndpointBound)_cluster.Run(0, id, "demo", name)!).Address)];
+        _cluster.Ask<EndpointBound>(1, new AttachContainer("demo", new(9), "db", "container-db", [], null)
+        {
+            Allow = hasPolicy ? [AllowRule.Everything with { From = "api" }] : null,
+        });
+        if (isCut)
+        {
+            _cluster.CutBetween([1], [.. Enumerable.Range(0, _cluster.Nodes.Count).Where(host => host != 1)]);
+        }
+
+        Array.ForEach(names, name => End(0, name));
+        RequestAddress request = new(id.ToString(), null, false) { Candidates = ["container-web", "container-api"] };
+        long[] starts = [_cluster.Send(0, request), _cluster.Send(0, request)];
+        _cluster.Pass(TimeSpan.FromSeconds(3));
+
+        uint[] granted = [.. starts.Select(start => Assert.IsType<AddressGranted>(_cluster.Answer(start)).Address)];
+        Assert.Equal(shares ? former[1..] : [], granted.Intersect(former));
+    }
+
     [Fact]
     public void The_report_shows_on_all_hosts_what_rests()
     {

@@ -1,0 +1,115 @@
+namespace MeshNet.Actors.Docker.Revive;
+
+internal enum RevivalState
+{
+    /// <summary>It is gone, has no restart policy, or needs no mesh network.</summary>
+    LeftAlone,
+
+    /// <summary>Docker may still try to restart it, and fail.</summary>
+    MayRestart,
+
+    /// <summary>A container that it depends on does not run.</summary>
+    Waiting,
+    Started,
+    Refused,
+    NotInspected,
+}
+
+/// <param name="Error">That of the failed call or, for a container that was started, of Docker's own attempt.</param>
+internal sealed record RevivalOutcome(string Id, RevivalState State, string Error = "");
+
+/// <summary>Decides which stopped containers of a listing should be running, and starts them.</summary>
+internal sealed class Revival(IEngine engine, EngineListing listing)
+{
+    /// <summary>"remote: " is Docker's prefix for errors from a network or IPAM plugin.</summary>
+    private static readonly string[] s_networkErrors = ["plugin", "remote: ", "network", "endpoint", EngineNames.Driver];
+    private static readonly string[] s_dependencyErrors = ["non running container", "is not running", "is restarting"];
+
+    private readonly HashSet<string> _inMesh = [.. listing.MeshContainers.Select(container => container.Id)];
+
+    /// <summary>Starts them one at a time, so that the plugin can tell which one requests an address.</summary>
+    public async Task<ImmutableArray<RevivalOutcome>> RunAsync(ImmutableArray<string> ids)
+    {
+        List<RevivalOutcome> outcomes = [];
+        foreach (string id in ids.OrderByDescending(_inMesh.Contains))
+        {
+            try
+            {
+                outcomes.Add(await ReviveAsync(id));
+            }
+            catch (EngineException failure)
+            {
+                outcomes.Add(new(id, RevivalState.NotInspected, failure.Message));
+            }
+        }
+
+        return [.. outcomes];
+    }
+
+    /// <summary>Docker keeps the error of the last failed start. A container that ended or was stopped has none.</summary>
+    private static bool HasFailed(EngineContainerDetails container, string[] errors) =>
+        container is { Running: false, NeverRan: false }
+        && errors.Any(error => container.StartError.Contains(error, StringComparison.Ordinal));
+
+    private async Task<RevivalOutcome> ReviveAsync(string id)
+    {
+        EngineContainerDetails? container = await InspectAsync(id);
+        if (container is not { RestartPolicy: "always" or "unless-stopped" or "on-failure" }
+            || !await NeedsMeshAsync(container, []))
+        {
+            return new(id, RevivalState.LeftAlone);
+        }
+
+        bool lackedNetwork = _inMesh.Contains(id) && HasFailed(container, s_networkErrors);
+        bool lackedDependency = !container.Dependencies.IsEmpty && HasFailed(container, s_dependencyErrors);
+        if (!lackedNetwork && !lackedDependency)
+        {
+            return new(id, RevivalState.MayRestart);
+        }
+
+        foreach (string dependency in container.Dependencies)
+        {
+            if (await InspectAsync(dependency) is not { Running: true })
+            {
+                return new(id, RevivalState.Waiting);
+            }
+        }
+
+        return await StartAsync(container);
+    }
+
+    /// <summary>Whether it is on a mesh network, or depends on such a container, even through others.</summary>
+    private async Task<bool> NeedsMeshAsync(EngineContainerDetails container, HashSet<string> visited)
+    {
+        if (_inMesh.Contains(container.Id))
+        {
+            return true;
+        }
+
+        foreach (string dependency in container.Dependencies.Where(visited.Add))
+        {
+            if (await InspectAsync(dependency) is { } other && await NeedsMeshAsync(other, visited))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<RevivalOutcome> StartAsync(EngineContainerDetails container)
+    {
+        try
+        {
+            await engine.StartContainerAsync(container.Id, CancellationToken.None);
+            return new(container.Id, RevivalState.Started, container.StartError);
+        }
+        catch (EngineException failure)
+        {
+            return new(container.Id, RevivalState.Refused, failure.Message);
+        }
+    }
+
+    private Task<EngineContainerDetails?> InspectAsync(string idOrName) =>
+        engine.InspectContainerAsync(idOrName, CancellationToken.None);
+}
