@@ -6,6 +6,7 @@ using MeshNet.Daemon.Control;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Dns;
 using MeshNet.Docker.Engine;
+using MeshNet.Features.Ports;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Firewall;
@@ -42,4 +43,10 @@ public sealed record HostResources(
     Action<Problem> Warn)
 {
     public ContainerProcesses Processes { get; } = ContainerProcesses.OfThisHost(Settings.Driver.StartTimeout);
+
+    public HostPorts Ports { get; } = Opened.Add(new HostPorts(Gateway)
+    {
+        IngressAddresses = Settings.Ingress.Addresses,
+        OwnUdpPorts = [Settings.VxlanPort, Settings.Tunnel.Port, Settings.Tunnel.ClientPort],
+    });
 }

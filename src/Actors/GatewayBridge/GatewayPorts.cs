@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ports;
+
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>Allocates the host ports that are published for a container.</summary>
@@ -82,10 +84,7 @@ internal static class GatewayPorts
     }
 
     private static bool Collides(PublishedPort left, PublishedPort right) =>
-        left.Protocol == right.Protocol
-        && left.HostPort == right.HostPort
-        && (left.HostAddress is null || right.HostAddress is null || left.HostAddress.AddressFamily == right.HostAddress.AddressFamily)
-        && (left.IsOnAll || right.IsOnAll || left.HostAddress!.Equals(right.HostAddress));
+        left.OnHost == right.OnHost && PortClaim.Overlap(left.HostAddress, right.HostAddress);
 
     private static string Describe(PublishedPort port) => string.Create(
         CultureInfo.InvariantCulture,

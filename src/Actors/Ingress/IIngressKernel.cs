@@ -18,6 +18,9 @@ public interface IIngressKernel : IBlockingAdapter
 
     Ipv6Forwarding ReadIpv6();
 
+    /// <summary>Why another program's NAT may take an open port, as the end of a message; null if none can.</summary>
+    string? FindEarlierRules();
+
     /// <summary>
     /// Forwards new connections as planned, assuming that the rules have not drifted. A port that cannot be bound is
     /// the key of its fault.

@@ -89,7 +89,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     private bool HasIpv6Transit => _links is { CarriesIpv6: true };
 
-    private IngressDiagnosis Diagnosis => new(View!, _backends);
+    private IngressDiagnosis Diagnosis => new(View!, _backends, Faults);
 
     protected override void PreStart()
     {
@@ -142,7 +142,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
         // A host that has left the mesh forwards nothing.
         ImmutableArray<IngressService> services = view.Nodes.ContainsKey(view.Self) ? _known.All : [];
-        bool hasChanged = _followed?.IsSynced != view.IsSynced || services != _services
+        bool hasChanged = _followed?.IsSynced != view.IsSynced || services != _services || _followed.Edges != view.Edges
             || !HostPaths.AreSame(_followed, view) || !ReferenceEquals(_followed.Ingress, view.Ingress);
         (_followed, _services) = (view, services);
         if (hasChanged || pass != Pass.Change)
@@ -166,14 +166,14 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private IngressRoute WithIpv6(IngressRoute route, Ipv6Listener[] listeners)
     {
         IngressRoute extended = Ipv6Ingress.Extend(route, View!, listeners);
-        if (extended.Ipv6Targets.IsEmpty)
+        if (!extended.AllIpv6Targets.Any())
         {
             return route;
         }
 
         _ipv6 ??= _kernel.ReadIpv6();
         string? obstacle = _ipv6.Obstacle;
-        if (!HasIpv6Transit && !extended.Ipv6Targets[0].IsHere)
+        if (!HasIpv6Transit && extended.Ipv6Targets.Any(target => !target.IsHere))
         {
             obstacle ??= "a path to another host has no room for IPv6 packets of 1280 bytes";
         }
@@ -221,7 +221,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
             Attach(container);
         }
 
-        Sender.Tell(new IngressStatus([.. Ports().Select(port => Diagnosis.WithFindings(port, _members, Faults))]));
+        IngressPortStatus[] ports = [.. Ports().Select(port => Diagnosis.WithFindings(port, _members))];
+        string? earlier = ports.Any(port => port.IsOpen) ? _kernel.FindEarlierRules() : null;
+        Sender.Tell(new IngressStatus([.. ports.Select(port => port with { Doubt = port.IsOpen ? earlier : null })]));
     }
 
     /// <summary>A lookup may reconcile, which must not happen within a pass.</summary>
@@ -284,11 +286,11 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         bool takesIpv6 = HasIpv6Transit && !Faults.Any(fault => fault.Key == IIngressKernel.Ipv6Rules);
         ImmutableArray<PortRange> ipv6 =
         [
-            .. ports.Where(port => takesIpv6 && port.Route.Ipv6Targets.Any(target => target.IsHere))
+            .. ports.Where(port => takesIpv6 && Ipv6Ingress.IsServedHere(port.Route))
                 .Select(port => port.Route.Ports),
         ];
 
-        IEnumerable<IngressFinding> findings = _backends.Rechecked.Select(Diagnosis.FindingOf).OfType<IngressFinding>();
+        IEnumerable<IngressFinding> findings = _backends.Rechecked.Select(Diagnosis.ReportOn).OfType<IngressFinding>();
         return new(isAtAdvertised ? open : [])
         {
             Ipv6Ports = ipv6,

@@ -3,8 +3,12 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Actors.Ingress;
 
 /// <summary>Says why an ingress port may not work, as problems and as findings for <c>ingress ls</c>.</summary>
-internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends)
+internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, ImmutableArray<KernelFault> faults)
 {
+    private string? RulesError =>
+        faults.FirstOrDefault(fault => fault is { Object: KernelObject.Rules, Key: not IIngressKernel.Ipv6Rules })
+            ?.Message;
+
     /// <param name="isExcluded">A label or a setting keeps the port closed on this host.</param>
     public IEnumerable<Problem> ProblemsOf(IngressService service, bool isExcluded)
     {
@@ -27,6 +31,16 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends)
             yield return IngressProblems.AcrossNat.Raise(port, (port, service.Name, network.Record.Name));
         }
 
+        foreach (IngressMember member in service.Members.Where(member => member.Host == view.Self))
+        {
+            bool hasSecondHops = view.Edges.Where(member.AsksFor).Any(edge => edge.Hosts.Length > 1);
+            if (hasSecondHops && !service.TakesSecondHops(member, view))
+            {
+                string name = member.Endpoint.Name;
+                yield return IngressProblems.EdgesDiffer.Raise($"{name} {port}", (port, name, service.Name));
+            }
+        }
+
         foreach (IngressMember loser in service.Losers.Where(loser => loser.Host == view.Self))
         {
             string name = loser.Endpoint.Name;
@@ -37,36 +51,61 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends)
     }
 
     /// <summary>Adds what is known about the containers that this host's connections may go to.</summary>
-    public IngressPortStatus WithFindings(
-        IngressPortStatus port, MembershipView? members, ImmutableArray<KernelFault> faults)
+    public IngressPortStatus WithFindings(IngressPortStatus port, MembershipView? members)
     {
-        bool isHere = port.Route.Targets.Any(target => target.IsHere);
-        IEnumerable<IngressMember> candidates = port.Service.Members
-            .Where(member => isHere ? backends.PlaceOf(member)?.Address is not null : member.Host != view.Self);
+        NodeRecord? self = view.Nodes.GetValueOrDefault(view.Self);
+        IEnumerable<IngressMember> asking = port.Service.Members.Where(member => member.AsksFor(self));
         IngressMember[] used =
         [
-            .. candidates.GroupBy(member => (member.Endpoint.IsOnDeadHost, !member.IsHealthy, IsSilent(member)))
-                .OrderBy(group => group.Key)
-                .Take(1)
-                .SelectMany(best => best),
+            .. port.Route.Exclusion is null ? Used(asking, port.Route.Targets) : [],
+            .. from edge in view.Edges
+               join entry in port.Route.Entries on edge.PeerAddress equals entry.Peer
+               from member in Used(port.Service.MembersFor(edge, view), entry.Targets)
+               select member,
         ];
         return port with
         {
-            AreHostsSilent = !isHere && used.All(IsSilent),
-            RulesError = faults.FirstOrDefault(IsOfIpv4Rules)?.Message,
+            AreHostsSilent = used.All(member => member.Host != view.Self && IsSilent(member)),
+            RulesError = RulesError,
             Findings =
-                [.. from member in used let found = FindingOf(member) where found is not null select (member, found)],
+            [
+                .. from member in used
+                   let found = FindingOf(member) ?? DoubtOfVersion(member)
+                   where found is not null
+                   select (member, found),
+            ],
         };
 
-        static bool IsOfIpv4Rules(KernelFault fault) =>
-            fault is { Object: KernelObject.Rules, Key: not IIngressKernel.Ipv6Rules };
+        IEnumerable<IngressMember> Used(IEnumerable<IngressMember> candidates, ValueArray<IngressTarget> targets)
+        {
+            bool isHere = targets.Any(target => target.IsHere);
+            return candidates
+                .Where(member => isHere ? backends.PlaceOf(member)?.Address is not null : member.Host != view.Self)
+                .GroupBy(member => (member.Endpoint.IsOnDeadHost, !member.IsHealthy, IsSilent(member)))
+                .OrderBy(group => group.Key)
+                .Take(1)
+                .SelectMany(best => best);
+        }
 
         // A suspect host still gets connections, but nothing shows that they work.
         bool IsSilent(IngressMember member) => member.Endpoint.IsOnDeadHost
             || members?.Members.GetValueOrDefault(member.Host) is { Status: not MemberStatus.Alive };
     }
 
-    public IngressFinding? FindingOf(IngressMember member)
+    /// <summary>What the other hosts must know about a container of this host.</summary>
+    public IngressFinding? ReportOn(IngressMember member) => RulesError is null
+        ? FindingOf(member)
+        : new(member.Port.Ports, member.Container.Id, IngressVerdict.Broken, "is on a host that lacks its rules");
+
+    private IngressFinding? DoubtOfVersion(IngressMember member)
+    {
+        const string Reason = "is on a host with a version before 0.6.0, where another container may answer";
+        return view.Nodes.GetValueOrDefault(member.Host)?.Revision < ProtocolRevision.PortOwners
+            ? new(member.Port.Ports, member.Container.Id, IngressVerdict.Unverified, Reason)
+            : null;
+    }
+
+    private IngressFinding? FindingOf(IngressMember member)
     {
         if (backends.PlaceOf(member) is { Address: null } lost)
         {

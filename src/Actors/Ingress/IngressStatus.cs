@@ -16,6 +16,9 @@ public sealed record IngressPortStatus(IngressService Service, IngressRoute Rout
     /// <summary>Why this host's firewall rules for ingress could not be written; null if they were.</summary>
     public string? RulesError { get; init; }
 
+    /// <inheritdoc cref="IIngressKernel.FindEarlierRules"/>
+    public string? Doubt { get; init; }
+
     /// <summary>All containers that get the connections are on hosts that do not respond.</summary>
     public bool AreHostsSilent { get; init; }
 
@@ -88,6 +91,16 @@ public static class IngressProblems
     {
         MessageHasAdvice = true,
         Help = "Two services ask for the same ingress port, and only one of them gets it.",
+    };
+
+    public static readonly ProblemType<(string port, string container, string service)> EdgesDiffer = new(
+        "ingress-edges-differ",
+        Severity.Warning,
+        "container {container} gets no visitors at {port} while its edge sends them to another host, because a "
+            + "container of the service {service} on this host names another edge",
+        Remedy.Steps("name the same edges in both labels, or run the containers on different hosts"))
+    {
+        Help = "A host cannot tell from which edge another host has a visitor, so it does not guess.",
     };
 
     public static readonly ProblemType<(string limit, string count)> ConnectionLimit = new(

@@ -15,7 +15,7 @@ public static class GatewayFeature
     public static readonly Feature Egress = new(
         host => GatewayBridgeActor.Feature(
             new DockerGateway(host.Engine),
-            host.Opened.Add(new GatewayKernel(host.Gateway)),
+            new GatewayKernel(host.Gateway, host.Ports),
             new HostFirewall(host.Gateway, host.Engine)),
         new ProblemFeature("Egress",
         [

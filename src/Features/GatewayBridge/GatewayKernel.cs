@@ -1,4 +1,5 @@
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Features.Ports;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
@@ -11,7 +12,7 @@ using MeshNet.Linux.Routes;
 namespace MeshNet.Features.GatewayBridge;
 
 /// <summary>The gateway bridges of this host, over rtnetlink, nftables and iptables.</summary>
-public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposable
+public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGatewayKernel
 {
     private readonly GatewayHost _host = host;
     private readonly GatewayDevices _devices = new(host);
@@ -19,8 +20,6 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
     private readonly ForwardRules _ipv6Forward = new(host, GatewayLinks.FullName, AddressFamily.InterNetworkV6);
     private readonly EngineGatewayRules _engineRules = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
-    private readonly PublishedConnections _connections = new(host);
-    private readonly PublishedListeners _listeners = new(host.Namespace);
 
     /// <summary>The leases that the overlays' namespaces were last set up for, perhaps by a previous daemon.</summary>
     private GatewayLease[] _translated = [];
@@ -32,7 +31,6 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
     {
         InheritedGateway written = _leases.Read();
         _translated = [.. written.Leases];
-        _connections.Inherit(written.Leases);
         return written with { Subnet = _devices.Subnet() ?? written.Subnet };
     }
 
@@ -78,7 +76,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
 
     public bool CanEnableIpv6Forwarding() => GatewaySwitches.CanEnableIpv6Forwarding(_host.Netlink);
 
-    public string? PortError(PublishedPort port) => HostPorts.Error(_host.Namespace, port);
+    public string? PortError(PublishedPort port) => hostPorts.FindRefusal(port);
 
     public KernelResult Apply(GatewayPlan plan) => Converge(plan, isIncremental: true);
 
@@ -88,12 +86,13 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
     {
         KernelResult result = new();
         result.Try(KernelObject.Link, GatewayLinks.Bridge, () =>
-            _devices.RemoveUnknown(new(default, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty), _devices.Ports(), result));
+            _devices.RemoveUnknown(GatewayPlan.Empty, _devices.Ports(), result));
         result.TryEdit(KernelObject.Bridge, GatewayLinks.Bridge, () => _devices.Delete(GatewayLinks.Bridge) ? $"removed bridge {GatewayLinks.Bridge}" : null);
+        hostPorts.Reserve(GatewayPlan.Empty, result);
         RemoveIpv6Rules(result);
         if (result.TryEdit(KernelObject.Rules, OwnGatewayRules.Table, Table(OwnGatewayRules.Table, "").Delete))
         {
-            DeleteStaleFlows([], result);
+            DeleteStaleFlows(GatewayPlan.Empty, result);
         }
 
         result.TryEdit(KernelObject.Rules, OwnGatewayRules.BridgeTable, Table(OwnGatewayRules.BridgeTable, "").Delete);
@@ -110,8 +109,6 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
 
     public KernelResult ReconcileEngineGateway(EngineGateway gateway) => _engineRules.Ensure(gateway);
 
-    public void Dispose() => _listeners.Dispose();
-
     /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
     private KernelResult Converge(GatewayPlan plan, bool isIncremental)
     {
@@ -126,7 +123,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
 
         _last = plan;
         EnsureTranslations(plan, isTrusted: trusted is not null, result);
-        _listeners.Follow(plan.Leases.Values, result);
+        hostPorts.Reserve(plan, result);
         EnsureRules(plan, trusted, result);
         EnsureIsolation(plan, trusted, result);
         return result;
@@ -218,7 +215,7 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
         _hasTables = result.Faults.Count == faults;
         if (_hasTables)
         {
-            DeleteStaleFlows(plan.Leases.Values, result);
+            DeleteStaleFlows(plan, result);
         }
 
         // The rules below are the same for every plan, so an incremental apply skips them once they are installed.
@@ -279,8 +276,8 @@ public sealed class GatewayKernel(GatewayHost host) : IGatewayKernel, IDisposabl
     private NftablesTable Table(string name, string body) => new(name, [], body, _host.Namespace);
 
     /// <summary>Deletes stale conntrack entries. Must run after the rules are in place, or a flow would be recreated under the old rules and keep them.</summary>
-    private void DeleteStaleFlows(IEnumerable<GatewayLease> leases, KernelResult result) =>
-        result.Try(KernelObject.Rules, "conntrack", () => _connections.Follow(leases));
+    private void DeleteStaleFlows(GatewayPlan plan, KernelResult result) =>
+        result.Try(KernelObject.Rules, "conntrack", () => hostPorts.DeleteStaleFlows(plan));
 
     private static bool IsIPv4(Route route) => route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork;
 }

@@ -2,6 +2,7 @@ using MeshNet.Actors.Edges;
 using MeshNet.Actors.Ingress;
 using MeshNet.Contracts;
 using MeshNet.Protocol.Edges;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
@@ -13,8 +14,7 @@ internal static class EdgePortRows
     {
         EdgeStatus[] edges =
             [.. status.Edges.Where(one => one.State != EdgeState.Unlisted && one.Ports.Contains(port.Service.Ports))];
-        IngressPortStatus served =
-            edges.Length == 0 ? port : port with { Route = port.Route with { Exclusion = null } };
+        IngressPortStatus served = edges.Length == 0 ? port : port with { Route = RouteFor(port.Route, edges) };
         IngressRow row = IngressRows.Of(new([served]), view, problems).Single();
         if (edges.Length == 0)
         {
@@ -34,6 +34,16 @@ internal static class EdgePortRows
             Error = isCutOff ? $"fails: {doubt}" : row.Error,
             Unverified = doubt ?? status.Errors.FirstOrDefault() ?? row.Unverified ?? untested,
         };
+    }
+
+    /// <summary>The route of the place with the fewest targets, so that the row shows a place that has none.</summary>
+    private static IngressRoute RouteFor(IngressRoute route, EdgeStatus[] edges)
+    {
+        IEnumerable<ValueArray<IngressTarget>> places = edges
+            .Select(one => route.Entries.FirstOrDefault(entry => one.Edge.PeerAddress.Equals(entry.Peer)))
+            .Select(entry => entry?.Targets ?? [])
+            .Concat(route.Exclusion is null ? [route.Targets] : []);
+        return route with { Exclusion = null, Targets = places.MinBy(targets => targets.Length) };
     }
 
     private static string? DoubtOf(EdgeStatus one) => one.State switch

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Ingress;
+using MeshNet.Features.Ports;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
@@ -10,25 +11,15 @@ using MeshNet.Protocol.Ingress;
 namespace MeshNet.Features.Ingress;
 
 /// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
-/// <param name="addresses">Those at which the ports open; none for all.</param>
-public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddress> addresses) : IIngressKernel, IDisposable
+public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressKernel
 {
     private readonly ForwardRules _forward = new(host, IngressRules.Chain);
-    private readonly Ipv6Ports _ipv6 = new(host, addresses);
-    private readonly IngressConnections _connections = new(host);
-    private readonly ReservedPorts _ports = new(host, addresses);
+    private readonly Ipv6Ports _ipv6 = new(host, ports.IngressAddresses);
     private readonly AttachedContainers _containers = new(host);
     private ImmutableArray<string> _forwarded = [];
 
     /// <summary>What the rules were last written for.</summary>
     private (ImmutableArray<IngressRoute> Routes, string[] Uplinks)? _written;
-
-    /// <summary>Ranges leave out these ports, which MeshNet binds only once it needs them.</summary>
-    public ImmutableArray<int> OwnUdpPorts
-    {
-        get => _ports.OwnUdpPorts;
-        init => _ports.OwnUdpPorts = value;
-    }
 
     public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
 
@@ -40,13 +31,25 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
 
     public (long Count, int Limit) TakeRefusals() => (ConnectionLimit.TakeRefused(), ConnectionLimit.Max);
 
-    /// <summary>Releases the ports; the nftables and iptables rules stay (I3).</summary>
-    public void Dispose() => _ports.Dispose();
+    public string? FindEarlierRules()
+    {
+        int own = int.Parse(HookPriority.IngressPort, CultureInfo.InvariantCulture);
+        try
+        {
+            BaseChain? earlier = BaseChain.List(host.Namespace, "nat")
+                .FirstOrDefault(chain => chain is { Hook: "prerouting", IsOwn: false } && chain.Priority <= own);
+            return earlier is null ? null : $"the nftables chain {earlier} comes first, and may lead it elsewhere";
+        }
+        catch (IOException failure)
+        {
+            return $"this host's NAT rules cannot be read: {failure.Message}";
+        }
+    }
 
     private KernelResult Converge(ImmutableArray<IngressRoute> routes, bool isIncremental)
     {
         KernelResult result = new();
-        ImmutableArray<IngressRoute> open = _ports.Follow(ProxyUnlessForwarding(routes), result);
+        ImmutableArray<IngressRoute> open = ports.Reserve(ProxyUnlessForwarding(routes), result);
         string[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
         IngressContainer[] containers = [.. open.SelectMany(route => route.Containers).Distinct()];
         result.Try(KernelObject.Entry, "routes", () => _containers.EnsureRoutes(containers));
@@ -60,7 +63,11 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
 
         _written = (open, uplinks);
         WriteRules(open, uplinks, isIncremental, result);
-        result.Try(KernelObject.Entry, "conntrack", () => _connections.Follow(open));
+        if (!result.Faults.Any(fault => fault.Key == IngressRules.Table))
+        {
+            result.Try(KernelObject.Entry, "conntrack", () => ports.DeleteStaleFlows(open));
+        }
+
         result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(containers));
         return result;
     }
@@ -77,6 +84,7 @@ public sealed class IngressKernel(GatewayHost host, params ImmutableArray<IPAddr
 
     private void WriteRules(ImmutableArray<IngressRoute> open, string[] uplinks, bool isIncremental, KernelResult result)
     {
+        ImmutableArray<IPAddress> addresses = ports.IngressAddresses;
         NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
         if (open.IsEmpty)
         {

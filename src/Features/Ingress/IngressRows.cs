@@ -15,11 +15,12 @@ public static class IngressRows
     public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view, ImmutableArray<Problem> problems) => status.Ports.Select(port => new IngressRow(
         port.Service.Place,
         port.Service.Name,
-        [.. port.Service.Members.Select(member => Describe(member, view)).Order(StringComparer.Ordinal)],
+        [.. port.Service.Members.Select(member => Describe(member, view) + PlacesOf(member, port.Service))
+            .Order(StringComparer.Ordinal)],
         ErrorOf(port, view, problems))
     {
         Open = port.IsOpen,
-        Unverified = FindingOf(port, isCertain: false),
+        Unverified = FindingOf(port, isCertain: false) ?? port.Doubt,
     });
 
     private static string ErrorOf(IngressPortStatus port, MeshView view, ImmutableArray<Problem> problems)
@@ -49,6 +50,12 @@ public static class IngressRows
     private static bool CutsOff(Problem problem, IngressPortStatus port, MeshView view) =>
         problem.Type == PathProblems.NoPath && !port.Route.Targets[0].IsHere
         && port.Service.Members.Any(member => view.Nodes.GetValueOrDefault(member.Host)?.Name == problem.Subject);
+
+    /// <summary>Where the labels of a service differ, not every container answers at every place.</summary>
+    private static string PlacesOf(IngressMember member, IngressService service) =>
+        member.IsEverywhere || service.Members.All(other => other.Port.Hosts == member.Port.Hosts)
+            ? ""
+            : $" (only for {member.Port.Hosts})";
 
     private static string Describe(IngressMember member, MeshView view)
     {

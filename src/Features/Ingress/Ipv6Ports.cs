@@ -44,7 +44,7 @@ internal sealed class Ipv6Ports(GatewayHost host, ImmutableArray<IPAddress> addr
     public void Converge(ImmutableArray<IngressRoute> routes, string[] uplinks, bool isIncremental, KernelResult result)
     {
         NftablesTable table = new(IngressRules.Ipv6Table, [], IngressRules.Ipv6Body(routes, addresses, uplinks), host.Namespace);
-        if (routes.All(route => route.Ipv6Targets.IsEmpty) && _forwarded.IsEmpty && table.Read() is null)
+        if (routes.All(route => !route.AllIpv6Targets.Any()) && _forwarded.IsEmpty && table.Read() is null)
         {
             return;
         }

@@ -26,6 +26,7 @@ public sealed class ConntrackOperations : IDisposable
 
     /// <summary>The connections of one address family that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
     /// <param name="isWanted">Receives the protocol number, and the port or 0 if the protocol has none.</param>
+    /// <param name="family">Unspecified for both.</param>
     /// <param name="bySourcePort">Match the port that the first packet came from, instead of the one that it went to.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
     public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork, bool bySourcePort = false)
@@ -34,7 +35,8 @@ public sealed class ConntrackOperations : IDisposable
         NetlinkWriter request = new();
         using (request.Message(IPCTNL_MSG_CT_GET, 0))
         {
-            request.Structure(new NetfilterHeader { Family = family == AddressFamily.InterNetworkV6 ? RoutingFamily.IPv6 : RoutingFamily.IPv4 });
+            byte one = family == AddressFamily.InterNetworkV6 ? RoutingFamily.IPv6 : RoutingFamily.IPv4;
+            request.Structure(new NetfilterHeader { Family = family == AddressFamily.Unspecified ? default : one });
         }
 
         return _socket.Dump(

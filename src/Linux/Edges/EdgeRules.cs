@@ -78,12 +78,13 @@ internal static class EdgeRules
     {
         IEnumerable<string> open = plan.Tunnels.SelectMany(PortsOf, (tunnel, ports) => $"{From(tunnel)} {ports}");
         string toGuarded = $"iifname {Links} ip daddr {SetOf(plan.GuardedHosts)} ip daddr set {Masked}";
+        string tag = $"meta priority set 0x{FieldRange.EdgeVisitor.Value:x}";
         string isForwarded = $"ct state new iifname {TransitRules.Links} ct original ip daddr {plan.Address}";
         return $$"""
             chain take_over {
                 type filter hook prerouting priority {{HookPriority.EdgeUnmask}}; policy accept;
                 iifname != {{TransitRules.Links}} accept
-                ip daddr {{Masked}} ip daddr set {{plan.Address}} accept
+                ip daddr {{Masked}} ip daddr set {{plan.Address}} {{tag}} accept
                 {{Lines(plan.Tunnels, tunnel => ForClients(tunnel, $"{From(tunnel)} {IsClient(tunnel)} accept"))}}
                 iifname {{Links}} drop
             }

@@ -43,6 +43,7 @@ public static class OwnGatewayRules
             iifname "{{Bridge}}" {{family.Word}} daddr {{family.Loopback}} drop
         }
         chain published {
+            {{family.Word}} daddr {{family.Transit.Hosts}} return
         {{Published(family, plan)}}
         }
         {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
@@ -93,5 +94,8 @@ public static class OwnGatewayRules
 
     /// <param name="Word">What nftables calls the family in a rule.</param>
     /// <param name="Elsewhere">Excludes the host's loopback: IPv6 has no route_localnet, so replies could not return to it.</param>
-    private sealed record Family(string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf);
+    private sealed record Family(string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf)
+    {
+        public TransitAddresses Transit => Word == "ip" ? TransitAddresses.V4 : TransitAddresses.V6;
+    }
 }

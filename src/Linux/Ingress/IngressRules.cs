@@ -39,7 +39,7 @@ public static class IngressRules
     /// <param name="addresses">Those at which the ports open; none for all.</param>
     /// <param name="uplinks">The names of the bridges that lead to other machines.</param>
     public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => $$"""
-        {{Forwarding([.. routes.Select(route => route with { Targets = Translated(route), ProxiedClients = [] })], TransitAddresses.V4, addresses, uplinks)}}
+        {{Forwarding([.. routes.Select(ForIpv4)], TransitAddresses.V4, addresses, uplinks)}}
         chain output {
             type nat hook output priority {{HookPriority.IngressPort}}; policy accept;
             ip daddr 127.0.0.0/8 accept
@@ -50,17 +50,31 @@ public static class IngressRules
             type nat hook postrouting priority srcnat; policy accept;
             {{new DeliveryRules([.. routes], TransitAddresses.V4).LocalClients}}
         {{string.Concat(routes.SelectMany(Elsewhere))}}
-        {{string.Concat(Hops(routes.SelectMany(route => Translated(route))).SelectMany(Ambiguous))}}
+        {{string.Concat(Hops(routes.SelectMany(route => Translated(route.AllTargets))).SelectMany(Ambiguous))}}
         }
 
         """;
 
     /// <summary>The same for <see cref="IngressRoute.Ipv6Targets"/>. This host's own connections, and link-local ones, are proxied too.</summary>
     public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => Forwarding(
-        [.. routes.Select(route => route with { Targets = route.Ipv6Targets, ProxiedClients = [s_linkLocal, .. route.ProxiedClients] })],
+        [.. routes.Select(ForIpv6)],
         TransitAddresses.V6,
         addresses,
         uplinks);
+
+    private static IngressRoute ForIpv4(IngressRoute route) => route with
+    {
+        Targets = Translated(route.Targets),
+        Entries = [.. route.Entries.Select(entry => entry with { Targets = Translated(entry.Targets) })],
+        ProxiedClients = [],
+    };
+
+    private static IngressRoute ForIpv6(IngressRoute route) => route with
+    {
+        Targets = route.Ipv6Targets,
+        Entries = [.. route.Entries.Select(entry => entry with { Targets = entry.Ipv6Targets })],
+        ProxiedClients = [s_linkLocal, .. route.ProxiedClients],
+    };
 
     /// <summary>The chains that both address families have.</summary>
     /// <param name="routes">With only the targets of that family.</param>
@@ -76,14 +90,23 @@ public static class IngressRules
             {{string.Concat(open.Select(RangeRules.SkipTaken))}}
             {{string.Concat(open.Select(route => OwnCalls(route, family) + Proxied(route) + Port(route)))}}
             }
+            chain from_edges {
+            {{string.Concat(routes.SelectMany(route => Entries(route, isOfEdge: true)))}}
+                drop
+            }
             # A connection has no zone while the transit table is missing, and could then get no reply.
             chain transit {
                 ct original zone 0 drop
-            {{string.Concat(routes.Select(route => UnlistedHosts(route, family) + Port(route)))}}
+                {{FieldRange.EdgeVisitor.Match}} goto from_edges
+            {{string.Concat(routes.SelectMany(route => Entries(route, isOfEdge: false)))}}
+                drop
+            }
+            chain forwarded {
+                type nat hook prerouting priority {{HookPriority.ForwardedPort}}; policy accept;
+                iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
             }
             chain prerouting {
                 type nat hook prerouting priority {{HookPriority.IngressPort}}; policy accept;
-                iifname {{TransitRules.Links}} fib daddr type local {{ip}} daddr {{family.Hosts}} goto transit
                 meta iifkind "bridge" {{string.Concat(uplinks.Select(uplink => $"iifname != \"{uplink}\" "))}}accept
             {{string.Concat(open.Select(RangeRules.SkipListeners))}}
                 # DNAT comes before the kernel drops a neighbour's packets to the loopback.
@@ -98,7 +121,7 @@ public static class IngressRules
                 {{delivery.Accept}}
                 oifname {{IngressLinks.Names}} ct status dnat accept
                 {{ip}} daddr {{family.Containers}} drop
-            {{string.Concat(Hops(routes.SelectMany(route => route.Targets)).Select(Guard))}}
+            {{string.Concat(Hops(routes.SelectMany(route => route.AllTargets)).Select(Guard))}}
             }
             chain own_connections {
                 type filter hook output priority {{HookPriority.IngressOwnCalls}}; policy accept;
@@ -118,13 +141,12 @@ public static class IngressRules
         return own.Length == 0 ? "" : $"{PortOf(route)} {family.Keyword} saddr {{ {own} }} accept\n";
     }
 
-    /// <summary>On a host of 0.3.0, any container can connect from that host's transit address.</summary>
-    private static string UnlistedHosts(IngressRoute route, TransitAddresses family)
-    {
-        string source = $"{family.Keyword} saddr";
-        string listed = string.Join(", ", route.EntryHosts.Select(family.Of));
-        return listed.Length == 0 ? "" : $"{PortOf(route)} {source} {family.Hosts} {source} != {{ {listed} }} drop\n";
-    }
+    /// <summary>A peer is known by its MAC, since the source address is the client's.</summary>
+    private static IEnumerable<string> Entries(IngressRoute route, bool isOfEdge) =>
+        from entry in route.Entries
+        where entry.IsOfEdge == isOfEdge
+        let sender = entry.Peer is { } peer ? $"ether saddr {TransitPlan.MacOf(peer)}" : ""
+        select $"{PortOf(route)} {sender} {(entry.Targets.IsEmpty ? "drop" : Choice(route, entry.Targets))}\n";
 
     /// <summary>A container in the host's network must not bypass a closed port by another host's address.</summary>
     private static string ClosedHere(IngressRoute route, TransitAddresses family) =>
@@ -199,10 +221,10 @@ public static class IngressRules
     private static string Masquerade(bool isPrivate) =>
         isPrivate && !UserNamespace.ForbidsPayloadWrites ? $"ip ttl set {IngressMark.Ttl} masquerade" : "masquerade";
 
-    private static ImmutableArray<IngressTarget> Translated(IngressRoute route) =>
-        [.. route.Targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
+    private static ImmutableArray<IngressTarget> Translated(IEnumerable<IngressTarget> targets) =>
+        [.. targets.Where(target => !target.IsProxied && target.Address.AddressFamily == AddressFamily.InterNetwork)];
 
-    private static IEnumerable<string> Targets(IngressRoute route) => route.Targets.Select((target, index) => string.Create(
+    private static IEnumerable<string> Targets(IngressRoute route) => route.AllTargets.Select((target, index) => string.Create(
         CultureInfo.InvariantCulture,
         $"    chain {ChainOf(route, index)} {{\n"
         + $"        {(target.IsHere ? $"ct label set {IngressMark.Label}" : "")}\n"
@@ -221,26 +243,27 @@ public static class IngressRules
         return shift == 0 ? address : $"{address} : {route.Protocol} dport map {{ {string.Join(", ", pairs)} }}";
     }
 
+    private static string Port(IngressRoute route) =>
+        route.Targets.IsEmpty ? "" : $"{PortOf(route)} {Choice(route, route.Targets)}\n";
+
     /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
-    private static string Port(IngressRoute route)
+    private static string Choice(IngressRoute route, ImmutableArray<IngressTarget> targets)
     {
-        ImmutableArray<IngressTarget> targets = route.Targets;
+        List<IngressTarget> all = [.. route.AllTargets];
         List<string> shares = [];
         int first = 0;
         for (int index = 0; index < targets.Length; index++)
         {
             int last = first + targets[index].Members - 1;
             string numbers = string.Create(CultureInfo.InvariantCulture, $"{first}{(last > first ? $"-{last}" : "")}");
-            shares.Add($"{numbers} : goto {ChainOf(route, index)}");
+            shares.Add($"{numbers} : goto {ChainOf(route, all.IndexOf(targets[index]))}");
             first = last + 1;
         }
 
-        return shares.Count == 0 ? "" : string.Create(
-            CultureInfo.InvariantCulture,
-            $"        {PortOf(route)} numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}\n");
+        return $"numgen random mod {first} vmap {{ {string.Join(", ", shares)} }}";
     }
 
-    private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
+    private static IEnumerable<string> Elsewhere(IngressRoute route) => Translated(route.Targets).Where(target => target is { IsHere: false, Transit: null }).Select(target =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"        ip daddr {target.Address} {PortOf(route, target)} ct status dnat masquerade\n"));

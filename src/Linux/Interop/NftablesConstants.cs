@@ -35,6 +35,7 @@ internal static class NftablesConstants
     public const ushort NFTA_CHAIN_POLICY = 5;
     public const ushort NFTA_CHAIN_TYPE = 7;
     public const ushort NFTA_HOOK_HOOKNUM = 1;
+    public const ushort NFTA_HOOK_PRIORITY = 2;
     public const ushort NFTA_OBJ_NAME = 2;
     public const ushort NFTA_OBJ_TYPE = 3;
     public const ushort NFTA_OBJ_DATA = 4;

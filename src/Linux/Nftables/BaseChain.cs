@@ -12,6 +12,8 @@ public sealed record BaseChain(string Table, string Name, string Hook)
     /// <summary>Its policy is to drop what no rule accepts.</summary>
     public bool DropsByDefault { get; init; }
 
+    public int Priority { get; init; }
+
     /// <summary>MeshNet made it.</summary>
     public bool IsOwn => NftablesTable.IsOurs(Table);
 
@@ -46,6 +48,7 @@ public sealed record BaseChain(string Table, string Name, string Hook)
         return new($"{table}", chain[NFTA_CHAIN_NAME].Text, hook < hooks.Length ? hooks[hook] : $"{hook}")
         {
             DropsByDefault = chain[NFTA_CHAIN_POLICY].Number == NF_DROP,
+            Priority = unchecked((int)chain[NFTA_CHAIN_HOOK][NFTA_HOOK_PRIORITY].Number),
         };
     }
 }

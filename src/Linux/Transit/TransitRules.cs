@@ -80,12 +80,18 @@ public static class TransitRules
                 iifname {{Links}} tcp option maxseg size set rt mtu
                 oifname {{Links}} tcp option maxseg size set rt mtu
             }
+            # While the ingress table is missing, a published port of the same number would take the connection.
+            chain only_ingress {
+                ct label {{IngressMark.Label}} accept
+                {{ip}} daddr != {{family.Hosts}} drop
+            }
             # A container reaches another host's transit address only through an ingress port.
             chain forward {
                 type filter hook forward priority {{HookPriority.TransitRestore}}; policy accept;
                 {{ip}} daddr {{family.ReturnPaths}} goto restore
                 tcp flags & (syn | rst) == syn jump clamp
                 ct state new oifname {{Links}} ct original {{ip}} daddr {{family.Hosts}} iifname != {{Links}} drop
+                ct state new ct original {{toThisHost}} goto only_ingress
             }
             # The VXLAN packet inherits the mark. Only a local socket's packet needs one, to pass the port's guard.
             chain postrouting {

@@ -37,6 +37,9 @@ public static class HookPriority
     /// <summary>A watched container's connection is counted once its egress list has allowed it.</summary>
     public const string EgressWatch = "-197";
 
+    /// <summary>Connections to the transit address are ingress, and no other DNAT may take them.</summary>
+    public const string ForwardedPort = "-195";
+
     /// <summary>A DNAT to the packet's own destination keeps local ports from taking an exit host's traffic.</summary>
     public const string KeepDestination = "-190";
 
@@ -150,6 +153,9 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
 
     /// <summary>An egress list's verdict.</summary>
     public static readonly FieldRange EgressTag = new(Priority, 0x6d00_0000, 0xff00_0000);
+
+    /// <summary>The packet came from an edge, perhaps through another host.</summary>
+    public static readonly FieldRange EdgeVisitor = new(Priority, 0x6e00_0000, 0xff00_0000);
 
     public static readonly FieldRange OwnVxlan = Flag(FirewallMark.OwnVxlan);
     public static readonly FieldRange Hairpin = Flag(FirewallMark.Hairpin);

@@ -4,6 +4,8 @@ namespace MeshNet.Messages;
 /// <param name="Subnet">Its first address is the bridge's own and the containers' default gateway.</param>
 public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<EndpointId, GatewayLease> Leases)
 {
+    public static readonly GatewayPlan Empty = new(default, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty);
+
     /// <summary>Addresses have the same offsets as in <see cref="Subnet"/>; null if the bridge is IPv4-only.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
@@ -16,6 +18,9 @@ public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<Endpoin
 
     public bool HasIpv6(GatewayLease lease) =>
         Ipv6 is not null && (lease.Nat is { } nat ? nat.Ipv6Address is not null : !IsIpv6Automatic);
+
+    public ValueArray<IPAddress> AddressesOf(GatewayLease lease) =>
+        HasIpv6(lease) ? [Ipv4.ToAddress(lease.Address), Ipv6Of(lease)] : [Ipv4.ToAddress(lease.Address)];
 
     /// <summary>A lease's address on the bridge, and the bridge's own, in the family of a container's address.</summary>
     public (IPAddress Own, IPAddress Gateway) OutsideOf(GatewayLease lease, NatAddress inside) => inside.Own.IsIpv6

@@ -11,7 +11,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     public MacAddress? Mac { get; init; }
 
     /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
-    public ProtocolRevision Revision { get; init; } = ProtocolRevision.SingleInterface;
+    public ProtocolRevision Revision { get; init; } = ProtocolRevision.PortOwners;
 
     /// <summary>Null if an earlier version wrote the record.</summary>
     public MeasuredMtus? PathMtus { get; init; }
@@ -77,6 +77,9 @@ public enum ProtocolRevision : byte
 
     /// <summary>Version 0.5.0: it knows the network option <c>single-interface</c>.</summary>
     SingleInterface = 6,
+
+    /// <summary>Version 0.6.0: it gives forwarded ingress only to containers that ask for it.</summary>
+    PortOwners = 7,
 }
 
 /// <summary>The header record of a log: tombstones up to <paramref name="Floor"/> are collected everywhere (R8).</summary>

@@ -41,7 +41,7 @@ public sealed record EdgePlan(
 
     /// <summary>A port without '@' opens on every host, but on no edge.</summary>
     public static IEnumerable<PortRange> PortsOf(EdgeRecord edge, IEnumerable<IngressService> services) => services
-        .Where(service => service.Members.Any(member => member.Port.Hosts?.Split('+').Contains(edge.Name) == true))
+        .Where(service => service.Members.Any(member => member.AsksFor(edge)))
         .Select(service => service.Ports);
 
     private static bool HasClients(EdgeRecord edge, MeshView view) =>

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Ingress;
 
 /// <summary>Where a host sends new connections to a service's port.</summary>
-/// <param name="Targets">Empty if no backend is reachable.</param>
+/// <param name="Targets">For the port on this host itself. Empty if no backend that asks for it is reachable.</param>
 public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<IngressTarget> Targets)
 {
     /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
@@ -27,8 +27,32 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     /// <summary>This host's containers of the service, also those that only finish their open connections.</summary>
     public ValueArray<IngressContainer> Containers { get; init; } = [];
 
-    /// <summary>The transit addresses of the hosts that the label opens the port on; empty if it names none.</summary>
-    public ValueArray<IPAddress> EntryHosts { get; init; } = [];
+    /// <summary>For the connections that other hosts and edges forward.</summary>
+    public ValueArray<IngressEntry> Entries { get; init; } = [];
+
+    public IEnumerable<IngressTarget> AllTargets => Targets.Union(Entries.SelectMany(entry => entry.Targets));
+
+    public IEnumerable<IngressTarget> AllIpv6Targets =>
+        Ipv6Targets.Union(Entries.SelectMany(entry => entry.Ipv6Targets));
+
+    /// <param name="silent">Hosts that membership calls dead, or that have left.</param>
+    /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
+    public static IngressRoute Of(
+        IngressService service, MeshView view, IReadOnlySet<NodeId> silent, IReadOnlyDictionary<string, uint> places)
+    {
+        NodeRecord? self = view.Nodes.GetValueOrDefault(view.Self);
+        ValueArray<IngressTarget> targets = Among(service.Members.Where(member => member.AsksFor(self)));
+        return new(service.Protocol, service.Port, targets)
+        {
+            Further = service.Members[0].Port.Further,
+            Entries = service.Members.All(member => member.IsEverywhere)
+                ? [new(Peer: null, IsOfEdge: false, targets)]
+                : [.. IngressEntry.AllOf(service, view, Among)],
+        };
+
+        ValueArray<IngressTarget> Among(IEnumerable<IngressMember> asking) =>
+            Choose(service, [.. asking], view, silent, places);
+    }
 
     /// <summary>
     /// Prefers local containers, which saves a hop, and then those of hosts on plain paths.
@@ -36,18 +60,20 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
     /// reached at its own port or, if it is tunnelled, last of all on its containers' network, provided that this host exposes that.
     /// </summary>
-    /// <param name="silent">Hosts that membership calls dead, or that have left.</param>
-    /// <param name="places">The addresses at which this host reaches its own containers, by id.</param>
-    public static IngressRoute Of(
-        IngressService service, MeshView view, IReadOnlySet<NodeId> silent, IReadOnlyDictionary<string, uint> places)
+    private static ValueArray<IngressTarget> Choose(
+        IngressService service,
+        IngressMember[] asking,
+        MeshView view,
+        IReadOnlySet<NodeId> silent,
+        IReadOnlyDictionary<string, uint> places)
     {
         HostPaths paths = new(view);
-        ILookup<bool, IngressMember> byTunnel = service.Members.ToLookup(member => IsTunnelled(member, view, paths));
+        ILookup<bool, IngressMember> byTunnel = asking.ToLookup(member => IsTunnelled(member, view, paths));
         HashSet<NetworkId> exposed = [.. byTunnel[true].Select(member => member.Network).Distinct().Where(network => IsExposed(network, view))];
         IngressMember[] usable =
         [
             .. byTunnel[false]
-                .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || IsOpen(service, member.Host, view, paths))
+                .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || MayUsePortOf(member.Host))
                 .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
                 .GroupBy(member => (
                     member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host),
@@ -63,11 +89,12 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         IEnumerable<IngressTarget> targets = here.Length > 0 ? here
             : usable.Any(member => IsTunnelled(member, view, paths)) ? usable.Select(OnOverlay)
             : usable.GroupBy(member => member.Host).Select(host => OnHost(host.Key, host.Count()));
-        return new(service.Protocol, service.Port, [.. targets])
-        {
-            Further = service.Members[0].Port.Further,
-            EntryHosts = EntryHostsOf(service, view, paths),
-        };
+        return [.. targets];
+
+        // At its own port, a host cannot tell this host's clients from its own.
+        bool MayUsePortOf(NodeId host) => IsOpen(service, host, view, paths)
+            && (asking.Length == service.Members.Length
+                || !service.Members.Except(asking).Any(other => other.AsksFor(view.Nodes[host])));
 
         bool IsLinked(NodeId host) => TransitPlan.VtepOf(host, view, paths) is not null;
 
@@ -102,15 +129,6 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     public ImmutableArray<IngressTarget> TargetsOf(ushort port) => port == Port
         ? Targets
         : [.. Targets.Select(target => target with { Port = (ushort)(target.Port + port - Port) })];
-
-    /// <summary>This host is included, so that the list is not empty when the label names only unknown hosts.</summary>
-    private static ImmutableArray<IPAddress> EntryHostsOf(IngressService service, MeshView view, HostPaths paths) =>
-        service.Hosts?.ToArray() is not { } names ? [] :
-        [
-            .. from host in view.Nodes
-               where host.Key == view.Self || names.Any(name => IngressService.IsNamed(host.Value, name))
-               select paths.AddressesOf(host.Key).Source,
-        ];
 
     private static bool IsTunnelled(IngressMember member, MeshView view, HostPaths paths) =>
         member.Host != view.Self && !paths.IsPlain(view.Self, member.Host) && !paths.Privacy.Follows(member.Host);

@@ -21,6 +21,18 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// <summary>A label may leave out a host's domain.</summary>
     public static bool IsNamed(NodeRecord host, string name) => HostNames.Matches(host.Name, name);
 
+    /// <summary>The containers to which this host may lead the visitors from its own tunnel to an edge.</summary>
+    public IEnumerable<IngressMember> MembersFor(EdgeRecord edge, MeshView view) =>
+        Members.Where(member => member.AsksFor(edge) && (member.Host == view.Self || TakesSecondHops(member, view)));
+
+    /// <summary>
+    /// A host cannot tell from which edge another host has a visitor. So it gives those visitors only to a container
+    /// that names every edge that its containers of the service name.
+    /// </summary>
+    public bool TakesSecondHops(IngressMember member, MeshView view) => view.Edges.Any(member.AsksFor)
+        && view.Edges.All(edge =>
+            member.AsksFor(edge) || !Members.Any(other => other.Host == member.Host && other.AsksFor(edge)));
+
     /// <summary>
     /// All ingress services of the mesh: a pure function of the replica (R10). Containers that share a name on a network are one service, and the first to claim a
     /// port wins it.
@@ -106,11 +118,19 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
 
     public bool IsHealthy => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
 
+    /// <summary>Its label names no place, so the port opens on every host, and on no edge.</summary>
+    public bool IsEverywhere => Port.Hosts is null;
+
     /// <summary>Its names on its network.</summary>
     internal IEnumerable<(NetworkId Network, string Name)> Names => NameIndex.CalledBy(Endpoint).Select(name => (Network, NameComparer.Fold(name)));
 
     internal string ServiceName =>
         Endpoint.Record.Aliases.FirstOrDefault(alias => alias != EndpointRecord.ShortId(Endpoint.Record.ContainerId)) ?? Endpoint.Name;
+
+    public bool AsksFor(NodeRecord? host) => Port.Hosts is not { } places
+        || (host is not null && places.Split('+').Any(name => IngressService.IsNamed(host, name)));
+
+    public bool AsksFor(EdgeRecord edge) => Port.Hosts?.Split('+').Contains(edge.Name) == true;
 
     internal bool IsSameContainer(IngressMember other) => Container == other.Container;
 }

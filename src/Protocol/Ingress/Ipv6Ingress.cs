@@ -8,33 +8,52 @@ public static class Ipv6Ingress
     public static IngressRoute Extend(IngressRoute route, MeshView view, IReadOnlyCollection<Ipv6Listener> listeners)
     {
         HostPaths paths = new(view);
-        (IngressTarget Target, IngressRecord Host)[] hops =
+        (IPAddress Address, IngressRecord Host)[] hops =
         [
             .. from host in view.Ingress
                where view.Nodes.ContainsKey(host.Key) && host.Value.Ipv6Ports.Any(port => port.Contains(route.Ports))
                let address = paths.AddressesOf(host.Key).Source
-               from target in route.Targets
-               where target.Address.Equals(address)
-               select (target with { Address = TransitPlan.Ipv6Of(address) }, host.Value),
+               where route.Targets.Any(target => target.Address.Equals(address))
+               select (address, host.Value),
         ];
-        ImmutableArray<IngressTarget> targets =
-        [
-            .. from target in route.Targets
-               from listener in listeners.Distinct()
-               where target.IsHere && target.Address.Equals(listener.Ipv4) && (listener.Protocol, listener.Port) == (route.Protocol, target.Port)
-               select target with { Address = listener.Ipv6 },
-            .. hops.Select(hop => hop.Target),
-        ];
-        if (targets.IsEmpty)
+        IngressRoute extended = route with
         {
-            return route;
+            Ipv6Targets = Counterparts(route.Targets),
+            Entries = [.. route.Entries.Select(WithIpv6)],
+        };
+        if (extended.Ipv6Targets.IsEmpty)
+        {
+            return extended;
         }
 
         // A container answers one of its own routed network directly, and a host delivers replies to its own addresses to itself.
         IEnumerable<IPNetwork> routed =
             from network in view.Networks.Values where network.Record is { DriverOptions.IsRouted: true, Ipv6: not null } select network.Record.Ipv6!.Value.ToNetwork();
         IEnumerable<IPNetwork> hosts = hops.SelectMany(hop => hop.Host.Ipv6Addresses).Select(address => new IPNetwork(address, 128));
-        return route with { Ipv6Targets = targets, ProxiedClients = [.. routed.Concat(hosts).Distinct()] };
+        return extended with { ProxiedClients = [.. routed.Concat(hosts).Distinct()] };
+
+        // An edge carries no IPv6.
+        IngressEntry WithIpv6(IngressEntry entry) =>
+            entry.IsOfEdge ? entry : entry with { Ipv6Targets = Counterparts(entry.Targets) };
+
+        ValueArray<IngressTarget> Counterparts(ValueArray<IngressTarget> targets) =>
+        [
+            .. from target in targets
+               from listener in listeners.Distinct()
+               where target.IsHere && target.Address.Equals(listener.Ipv4)
+               where (listener.Protocol, listener.Port) == (route.Protocol, target.Port)
+               select target with { Address = listener.Ipv6 },
+            .. from hop in hops
+               join target in targets on hop.Address equals target.Address
+               select target with { Address = TransitPlan.Ipv6Of(hop.Address) },
+        ];
+    }
+
+    /// <summary>Whether a container of this host answers IPv6 for each host that may forward to it.</summary>
+    public static bool IsServedHere(IngressRoute route)
+    {
+        IngressEntry[] ofHosts = [.. route.Entries.Where(entry => !entry.IsOfEdge)];
+        return ofHosts.Length > 0 && ofHosts.All(entry => entry.Ipv6Targets.Any(target => target.IsHere));
     }
 }
 

@@ -180,6 +180,8 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel
 
     public Ipv6Forwarding ReadIpv6() => _ipv6;
 
+    public string? FindEarlierRules() => null;
+
     public KernelResult Apply(ImmutableArray<IngressRoute> routes)
     {
         _applied.Add(routes);

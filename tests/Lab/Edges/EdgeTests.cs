@@ -74,6 +74,39 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
     }
 
     [LongFact]
+    public async Task Visitors_and_the_lan_share_a_port_and_each_get_their_own_container()
+    {
+        await AddEdge();
+        int active = await ActiveHost();
+        foreach (int host in new[] { active, Home.Last(other => other != active) })
+        {
+            int port = 7000 + (10 * host);
+            string shop = $"shop{host}";
+            string admin = $"admin{host}";
+            Afterwards(() => Nat[host].Docker("rm", "-f", $"lan{host}"));
+            await Serve(host, shop, "service=proxy", $"ingress={port}:80@cloud,{port + 1}:80@cloud");
+            await Serve(host, admin, "service=proxy", $"ingress={port}:80");
+            await Nat.Serve(
+                host,
+                $"lan{host}",
+                "--network=none",
+                $"--label=meshnet.network={NatLab.Network}",
+                $"--label=meshnet.publish={port + 1}:80");
+            await Eventually.Prints("the LAN is served", () => Ask(host, port + 1), page => page == $"lan{host}");
+            await Eventually.Prints("the LAN is served", () => Ask(active, port), page => page == admin);
+
+            await Serves(port + 1, shop);
+            for (int visit = 0; visit < 12; visit++)
+            {
+                Assert.Equal(shop, (await Nat.Lab.Outside("curl", "-m", "9", $"{Server.Address}:{port}")).Output);
+                Assert.Equal(admin, (await Ask(active, port)).Output);
+            }
+        }
+
+        Task<CommandResult> Ask(int host, int port) => Nat[host].Exec("curl", "-m", "9", $"127.0.0.1:{port}");
+    }
+
+    [LongFact]
     public async Task Visitors_return_after_each_failure()
     {
         await AddEdge();
@@ -123,6 +156,9 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
 
         await Task.WhenAll(Serves(443, "site"), Serves(443, "site", spare), Serves(444, "site"));
         Assert.False((await Visit(444, spare)).Ok);
+        await Serve(3, "rival", "service=site", "ingress=444:80@spare");
+        await Says(3, "status", "ingress-edges-differ");
+        Assert.NotEqual("site", (await Visit(444, spare)).Stdout.Trim());
         await Eventually.Prints("the first edge is the exit", AskAddress, seen => seen == Server.Address);
         await Shell(Server, "wg-quick down cloud");
         await Eventually.Prints("the second edge is the exit", AskAddress, seen => seen == spare, NatLab.Timeout);

@@ -114,6 +114,48 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
     }
 
     [Fact]
+    public async Task Visitors_reach_only_the_container_that_asks_for_the_port_where_they_enter()
+    {
+        string at = Nat[Edge].Name;
+        string[] service = ["--network", NatLab.Network, "--network-alias", "proxy", "--label"];
+        Afterwards(() => Nat[Home].Docker("rm", "-f", "public", "private", "labelled", "bridged"));
+        await Nat.Serve(Home, "public", [.. service, $"meshnet.ingress={Label(8020, 8021, "8022:80", "8023:80")}"]);
+        await Eventually.Prints("the port opens", () => Get(8022), page => page == "public", NatLab.Timeout);
+        using IngressFlows flows = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Home], "public", 8020);
+
+        await Nat.Serve(Home, "private", [.. service, $"meshnet.ingress=8022:80@{Nat[Home].Name}"]);
+        await Nat.Serve(Home, "bridged", "-p", "8023:80");
+        await Nat.Serve(
+            Home,
+            "labelled",
+            "--network=none",
+            $"--label=meshnet.network={NatLab.Network}",
+            "--label=meshnet.publish=8020:80,8020:80/udp,8021:80,8021:80/udp");
+        await Task.WhenAll(AtHome(8021, "labelled"), AtHome(8022, "private"), AtHome(8023, "bridged"));
+
+        await flows.Carry();
+        using IngressFlows later = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Home], "public", 8021);
+        Assert.Equal("public", await Shell(Edge, Visits($"{Nat[Edge].Address}:8022")));
+        Assert.Equal("private", await Shell(Home, Visits("192.168.1.10:8022")));
+
+        // The entry host goes on forwarding while its daemon is down.
+        await KillDaemon(Edge);
+        await Shell(Home, "docker rm -f public");
+        await Eventually.Prints(
+            "the port closes",
+            () => Nat[Home].MeshNet("ingress", "ls"),
+            rows => !rows.Contains("public", StringComparison.Ordinal));
+        Assert.All(await Task.WhenAll(Get(8021), Get(8022), Get(8023)), visit => visit.Complains("(28)"));
+
+        string Label(params object[] ports) => string.Join(',', ports.Select(port => $"{port}@{at},{port}/udp@{at}"));
+
+        static string Visits(string target) => $"for _ in $(seq 20); do curl -sS -m 5 {target}; done 2>&1 | sort -u";
+
+        Task AtHome(int port, string name) => Eventually.Prints(
+            $"{name} answers", () => Nat[Home].Exec("curl", "-m", "2", $"192.168.1.10:{port}"), page => page == name);
+    }
+
+    [Fact]
     public async Task A_flushed_ruleset_sends_no_reply_in_clear()
     {
         using IngressFlows flows = await Serve("feed", 8010);

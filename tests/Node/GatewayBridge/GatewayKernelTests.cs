@@ -38,7 +38,7 @@ public sealed class GatewayKernelTests
         Assert.Empty(world.Kernel.Reconcile(plan).Edits);
 
         using GatewayHost host = world.OpenHost();
-        GatewayKernel next = new(host);
+        GatewayKernel next = new(host, world.Ports);
         InheritedGateway state = next.Read();
 
         Assert.Equal(Subnet, state.Subnet);

@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Features.GatewayBridge;
+using MeshNet.Features.Ports;
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
@@ -40,7 +41,8 @@ internal sealed class GatewayWorld : IDisposable
         Host.Execute("iptables", "-A", "DOCKER-USER", "-j", "RETURN");
         Host.Execute("iptables", "-I", "FORWARD", "-j", "DOCKER-USER");
         GatewayHost = OpenHost();
-        Kernel = new GatewayKernel(GatewayHost);
+        Ports = new(GatewayHost);
+        Kernel = new GatewayKernel(GatewayHost, Ports);
     }
 
     public TestNamespace Host { get; }
@@ -50,6 +52,8 @@ internal sealed class GatewayWorld : IDisposable
     public ImmutableArray<Sandbox> Containers { get; }
 
     public GatewayHost GatewayHost { get; }
+
+    public HostPorts Ports { get; }
 
     public GatewayKernel Kernel { get; }
 
@@ -128,6 +132,7 @@ internal sealed class GatewayWorld : IDisposable
     public void Dispose()
     {
         Kernel.Remove();
+        Ports.Dispose();
         GatewayHost.Dispose();
         foreach (Sandbox container in Containers)
         {

@@ -1,4 +1,4 @@
-using MeshNet.Features.Ingress;
+using MeshNet.Features.Ports;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Node.Tests.Ingress;

@@ -1,6 +1,7 @@
 using System.Text;
 using MeshNet.Actors.Ingress;
 using MeshNet.Features.Ingress;
+using MeshNet.Features.Ports;
 using MeshNet.Linux.Links;
 using MeshNet.Node.Tests.GatewayBridge;
 using MeshNet.Protocol.Ingress;
@@ -25,7 +26,7 @@ public sealed class IngressKernelTests : IDisposable
 
     public IngressKernelTests()
     {
-        _kernel = new(_world.GatewayHost);
+        _kernel = new(_world.GatewayHost, _world.Ports);
         Assert.Empty(_world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1))).Faults);
     }
 
@@ -35,7 +36,8 @@ public sealed class IngressKernelTests : IDisposable
     public void A_range_leaves_out_a_port_that_the_daemon_binds_later(int count)
     {
         IngressRoute route = Range("udp", count);
-        using IngressKernel kernel = new(_world.GatewayHost) { OwnUdpPorts = [route.Port] };
+        using HostPorts ports = new(_world.GatewayHost) { OwnUdpPorts = [route.Port] };
+        IngressKernel kernel = new(_world.GatewayHost, ports);
         Assert.Contains($"except for {route.Port},", Assert.Single(kernel.Apply([route]).Faults).Message);
 
         using Socket own = Serve(_world.Host, Any(route.Port), SocketType.Dgram);
@@ -297,6 +299,46 @@ public sealed class IngressKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_port_has_one_owner_even_if_both_features_ask_at_once()
+    {
+        PublishedPort port = new("tcp", null, 80, 80);
+        _kernel.Apply([Here(0)]);
+        Assert.Contains("as an ingress port", _world.Kernel.PortError(port));
+
+        _world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1, port)));
+
+        Assert.StartsWith("is published by", Assert.Single(_kernel.Reconcile([Here(0)]).Faults).Message);
+        Meet(_world.Containers[1].Inside, Any(80), _world.Outside, new(HostAddress, 80));
+    }
+
+    [PrivilegedFact]
+    public void A_published_port_is_reserved_and_served_only_in_its_address_family()
+    {
+        GatewayLease ipv6 = _world.Lease(0, new PublishedPort("tcp", IPAddress.IPv6Any, 80, 80));
+        Assert.Empty(_world.Kernel.Apply(Plan(ipv6)).Faults);
+        Assert.True(AreApart(_world.Containers[0].Inside, Any(80), _world.Outside, new(HostAddress, 80)));
+
+        PublishedPort ipv4 = new("tcp", IPAddress.Any, 80, 80);
+        Assert.Null(_world.Kernel.PortError(ipv4));
+        Assert.Empty(_world.Kernel.Apply(Plan(ipv6, _world.Lease(1, ipv4))).Faults);
+
+        Meet(_world.Containers[0].Inside, Any(80), _world.Host, new(IPAddress.IPv6Loopback, 80));
+        Meet(_world.Containers[1].Inside, Any(80), _world.Outside, new(HostAddress, 80));
+        Assert.Throws<SocketException>(() => Serve(_world.Host, Any(80)));
+    }
+
+    [PrivilegedTheory]
+    [InlineData(-100, false)]
+    [InlineData(-110, true)]
+    public void Nat_rules_that_precede_ingress_are_found(int priority, bool isFound)
+    {
+        _kernel.Apply([Here(0)]);
+        _world.Host.Execute("nft", $"table ip mine {{ chain c {{ type nat hook prerouting priority {priority}; }}; }}");
+
+        Assert.Equal(isFound, _kernel.FindEarlierRules() is not null);
+    }
+
+    [PrivilegedFact]
     public void A_port_that_a_container_publishes_is_left_to_it()
     {
         _world.Kernel.Apply(Plan(_world.Lease(0), _world.Lease(1, new PublishedPort("tcp", null, 80, 80))));
@@ -339,12 +381,13 @@ public sealed class IngressKernelTests : IDisposable
         IngressTarget target = Here(0).Targets[0];
         IngressRoute both = Here(0) with { Targets = [target, target, target with { Members = 3 }] };
         _kernel.Apply([both]);
-        _kernel.Dispose();
+        _world.Ports.Dispose();
         Assert.Equal(OutsideAddress, Meet(_world.Containers[0].Inside, Any(8080), _world.Outside, new(HostAddress, 80)));
 
         // A program that a parallel test is starting may still hold a copy of the listener.
         Assert.True(Eventually.Holds(() => _world.Kernel.PortError(new("tcp", null, 80, 80)) is null));
-        using IngressKernel next = new(_world.GatewayHost);
+        using HostPorts ports = new(_world.GatewayHost);
+        IngressKernel next = new(_world.GatewayHost, ports);
         Assert.Empty(next.Reconcile([both]).Edits);
         Assert.Equal(2, next.Apply([]).Edits.Count);
         Assert.DoesNotContain("ingress", _world.Host.Execute("nft", "list", "ruleset"), StringComparison.Ordinal);
@@ -428,7 +471,7 @@ public sealed class IngressKernelTests : IDisposable
     public void A_program_that_starts_inside_a_large_range_has_its_port_without_the_daemon()
     {
         _kernel.Apply([Range("tcp", 10_000)]);
-        _kernel.Dispose();
+        _world.Ports.Dispose();
 
         Assert.Equal(OutsideAddress, Meet(_world.Host, Any(12_345), _world.Outside, new(HostAddress, 12_345)));
     }
@@ -466,11 +509,7 @@ public sealed class IngressKernelTests : IDisposable
         _world.Host.Execute("sh", "-ec", "nft list table meshnet_ingress | unshare --net nft -f -");
     }
 
-    public void Dispose()
-    {
-        _kernel.Dispose();
-        _world.Dispose();
-    }
+    public void Dispose() => _world.Dispose();
 
     private IngressLocation Attach(int container, string protocol = "tcp") => _kernel.Attach(
         new(new((char)('a' + container), 64), _world.Containers[container].ProcessId, [new(protocol, 80, 8080)], 1500));

@@ -226,6 +226,34 @@ public sealed class IngressServiceTests
         Assert.Equal("hosts of 0.4.0 or later:199:a,b", read.Ingress[1].EncodedHosts);
     }
 
+    [Fact]
+    public void Each_host_leads_only_to_the_containers_that_name_it_in_both_families()
+    {
+        MeshView view = View(Naming(1, "node2"), Naming(3, "node1") with { Owner = Third });
+        view = view with { Nodes = view.Nodes.SetItem(view.Self, view.Nodes[Third] with { Name = "node1" }) };
+        Ipv6Listener listener = new(IPAddress.Parse("10.9.0.1"), IPAddress.Parse("fd00::1"), "tcp", 8080);
+
+        IngressRoute route = Ipv6Ingress.Extend(Routes(view)[0], view, [listener]);
+
+        Assert.Equal(new HostPaths(view).AddressesOf(Third).Source, Assert.Single(route.Targets).Address);
+        Assert.Empty(route.Ipv6Targets);
+        IngressEntry entry = Assert.Single(route.Entries);
+        Assert.Equal(new HostPaths(view).AddressesOf(Other).Source, entry.Peer);
+        Assert.Equal(listener.Ipv4, Assert.Single(entry.Targets).Address);
+        Assert.Equal(listener.Ipv6, Assert.Single(entry.Ipv6Targets).Address);
+        Assert.True(Ipv6Ingress.IsServedHere(route));
+    }
+
+    [Fact]
+    public void A_hop_avoids_a_hosts_own_port_if_a_container_there_is_only_for_that_host() =>
+        Assert.Equal("", Route([Naming(2, null) with { Owner = Other }, Naming(3, "node2") with { Owner = Other }]));
+
+    private static EndpointView Naming(uint id, string? hosts)
+    {
+        EndpointView member = Member(id, $"web{id}", id, "web");
+        return member with { Record = member.Record with { Ingress = [Port(id) with { Hosts = hosts }] } };
+    }
+
     private static EndpointView Labelled(uint id, string label)
     {
         EndpointView member = Member(id, $"game{id}", id);

@@ -17,6 +17,8 @@ internal sealed class SimulatedIngress : IIngressKernel
 
     public Ipv6Forwarding ReadIpv6() => new("it is simulated", []);
 
+    public string? FindEarlierRules() => null;
+
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => Reconcile(routes);
 
     public KernelResult Reconcile(ImmutableArray<IngressRoute> routes)

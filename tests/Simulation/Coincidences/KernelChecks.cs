@@ -36,7 +36,7 @@ internal static class KernelChecks
     /// <summary>The addresses to which a kernel sends containers' packets in clear, or accepts them from.</summary>
     public static IEnumerable<IPAddress> ClearPeers(Host host)
     {
-        IEnumerable<IngressTarget> targets = host.Ingress.Routes.SelectMany(route => route.Targets);
+        IEnumerable<IngressTarget> targets = host.Ingress.Routes.SelectMany(route => route.AllTargets);
         IEnumerable<IPAddress> addresses =
         [
             .. EntriesOf(host).Select(entry => entry.Vtep),

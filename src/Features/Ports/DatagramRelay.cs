@@ -4,7 +4,7 @@ using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Ingress;
 
-namespace MeshNet.Features.Ingress;
+namespace MeshNet.Features.Ports;
 
 /// <summary>A UDP proxy. Each client stays with one container or host for as long as its session is active.</summary>
 /// <param name="listener">Bound to the port.</param>
@@ -51,12 +51,6 @@ internal sealed class DatagramRelay(
     /// <summary>An error here drops one datagram. Only the listening socket's own errors may end the loop.</summary>
     private void Relay(IPEndPoint client, IPAddress local, ReadOnlySpan<byte> datagram)
     {
-        // Another host's clients get here only while the ruleset is flushed, and the reply would leave in clear.
-        if (TransitAddresses.V4.Hosts.Contains(local) || TransitAddresses.V6.Hosts.Contains(local))
-        {
-            return;
-        }
-
         try
         {
             Find(client, local)?.Send(datagram);

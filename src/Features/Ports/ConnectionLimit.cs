@@ -1,6 +1,6 @@
 using MeshNet.Hosting.Service;
 
-namespace MeshNet.Features.Ingress;
+namespace MeshNet.Features.Ports;
 
 /// <summary>Limits the TCP connections and UDP sessions that the daemon proxies, across all ports.</summary>
 internal static class ConnectionLimit

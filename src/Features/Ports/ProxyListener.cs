@@ -5,7 +5,7 @@ using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Ingress;
 
-namespace MeshNet.Features.Ingress;
+namespace MeshNet.Features.Ports;
 
 /// <summary>
 /// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, from local
@@ -45,12 +45,9 @@ internal sealed class ProxyListener : IDisposable
     public static ProxyListener Open(NetworkNamespace host, IngressRoute route, ushort port, IPAddress? address)
     {
         bool isTcp = route.Protocol == "tcp";
-        Socket socket = OpenSocket(host, isTcp ? SocketType.Stream : SocketType.Dgram);
+        Socket socket = Bind(host, route.Protocol, address, port);
         try
         {
-            socket.Bind(new IPEndPoint(
-                address ?? (socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any),
-                port));
             if (isTcp)
             {
                 socket.Listen(Backlog);
@@ -76,6 +73,24 @@ internal sealed class ProxyListener : IDisposable
         }
     }
 
+    /// <inheritdoc cref="Open"/>
+    public static Socket Bind(NetworkNamespace host, string protocol, IPAddress? address, ushort port)
+    {
+        SocketType type = protocol == "tcp" ? SocketType.Stream : SocketType.Dgram;
+        Socket socket = OpenSocket(host, type, takesIpv4: !IPAddress.IPv6Any.Equals(address));
+        try
+        {
+            IPAddress any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+            socket.Bind(new IPEndPoint(address ?? any, port));
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
     public void Dispose()
     {
         _socket.Dispose();
@@ -84,6 +99,13 @@ internal sealed class ProxyListener : IDisposable
 
     private ImmutableArray<IngressTarget> FindTargets(IPEndPoint client, IPAddress local)
     {
+        // Another host's clients get here only while the ruleset is flushed. They may be for another container, and the
+        // reply would leave in clear.
+        if (TransitAddresses.V4.Hosts.Contains(local) || TransitAddresses.V6.Hosts.Contains(local))
+        {
+            return [];
+        }
+
         IngressRoute route = _route;
         ProtocolType protocol = route.Protocol == "tcp" ? ProtocolType.Tcp : ProtocolType.Udp;
         try
@@ -100,13 +122,13 @@ internal sealed class ProxyListener : IDisposable
         }
     }
 
-    /// <summary>Opens a dual-stack socket, or an IPv4 one if the kernel has no IPv6.</summary>
-    private static Socket OpenSocket(NetworkNamespace host, SocketType type)
+    /// <summary>Opens an IPv6 socket, or an IPv4 one if the kernel has no IPv6.</summary>
+    private static Socket OpenSocket(NetworkNamespace host, SocketType type, bool takesIpv4)
     {
         try
         {
             Socket socket = host.CreateSocket(AddressFamily.InterNetworkV6, type);
-            socket.DualMode = true;
+            socket.DualMode = takesIpv4;
             return socket;
         }
         catch (SystemCallException)

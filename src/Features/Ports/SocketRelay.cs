@@ -3,7 +3,7 @@ using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Ingress;
 
-namespace MeshNet.Features.Ingress;
+namespace MeshNet.Features.Ports;
 
 /// <summary>Copies bytes between two connections until both sides have closed, or one fails.</summary>
 internal static class SocketRelay

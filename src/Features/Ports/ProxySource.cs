@@ -1,6 +1,6 @@
 using MeshNet.Protocol.Ingress;
 
-namespace MeshNet.Features.Ingress;
+namespace MeshNet.Features.Ports;
 
 /// <summary>
 /// Decides which address a container sees of a proxied client. A local or private client comes from the container's

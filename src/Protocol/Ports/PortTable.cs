@@ -1,0 +1,71 @@
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Protocol.Ports;
+
+/// <summary>All ports that MeshNet serves on a host. The first claim that covers an address and port owns it.</summary>
+public sealed class PortTable
+{
+    public static readonly PortTable Empty = new([]);
+
+    private PortTable(IEnumerable<PortClaim> claims) => Claims = [.. claims.OrderBy(claim => claim.Use)];
+
+    public ImmutableArray<PortClaim> Claims { get; }
+
+    /// <param name="address">As in <see cref="PortClaim.Address"/>.</param>
+    public PortClaim? OwnerOf(string protocol, IPAddress? address, ushort port) =>
+        Claims.FirstOrDefault(claim => claim.Covers(protocol, address, port));
+
+    public PortTable WithPublished(GatewayPlan plan)
+    {
+        IEnumerable<PortClaim> published =
+            from lease in plan.Leases.Values
+            from port in lease.Ports
+            select new PortClaim(PortUse.Published, port.OnHost, port.HostAddress, plan.AddressesOf(lease))
+            {
+                ContainerId = lease.ContainerId,
+            };
+        return new(Claims.Where(claim => claim.Use != PortUse.Published).Concat(published));
+    }
+
+    /// <param name="addresses">The addresses at which ingress ports open; none for all.</param>
+    public PortTable WithIngress(ImmutableArray<IngressRoute> routes, ImmutableArray<IPAddress> addresses)
+    {
+        IEnumerable<PortClaim> forwarded =
+            from route in routes
+            let targets = route.Entries.SelectMany(entry => entry.Targets.Concat(entry.Ipv6Targets))
+            select new PortClaim(PortUse.Forwarded, route.Ports, null, RespondersOf(route, targets));
+        IEnumerable<PortClaim> open =
+            from route in routes
+            where route.Exclusion is null
+            let responders = RespondersOf(route, route.Targets.Concat(route.Ipv6Targets))
+            from address in addresses.DefaultIfEmpty()
+            select new PortClaim(PortUse.Ingress, route.Ports, address, responders) { Except = route.Taken };
+        return new([.. Claims.Where(claim => claim.Use == PortUse.Published), .. forwarded, .. open]);
+    }
+
+    /// <summary>The claims of either table whose flows may be stale. Ingress lets TCP connections finish.</summary>
+    public PortClaim[] ChangedSince(PortTable former) =>
+    [
+        .. Claims.Except(former.Claims).Concat(former.Claims.Except(Claims))
+            .Where(claim => claim.Use == PortUse.Published || claim.Ports.Protocol == "udp"),
+    ];
+
+    /// <summary>Whether the owner of a flow's port has changed, and the flow does not lead to the new one.</summary>
+    public bool IsStale(PortTable former, string protocol, IPAddress address, ushort port, IPAddress responder)
+    {
+        PortClaim? owner = OwnerOf(protocol, address, port);
+        return owner != former.OwnerOf(protocol, address, port) && owner?.Responders.Contains(responder) != true;
+    }
+
+    /// <summary>A flow that reaches a target by its ingress link, as after an upgrade from 0.4.0, stays there.</summary>
+    private static ValueArray<IPAddress> RespondersOf(IngressRoute route, IEnumerable<IngressTarget> targets)
+    {
+        IPAddress[] addresses = [.. targets.Select(target => target.Address).Distinct()];
+        IEnumerable<IPAddress> onLinks = route.Containers
+            .Where(container => container.Addresses.Intersect(addresses).Any())
+            .Select(container => container.OnLink)
+            .OfType<IPAddress>()
+            .SelectMany(onLink => new[] { onLink, TransitPlan.Ipv6Of(onLink) });
+        return [.. addresses, .. onLinks];
+    }
+}
