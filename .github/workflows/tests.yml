@@ -34,3 +34,16 @@ jobs:
         with:
           name: logs
           path: artifacts/tests*
+
+  # On Ubuntu, the lab's hosts run the machine's own Docker.
+  own-docker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: sudo --preserve-env=DOTNET_ROOT lab/demo

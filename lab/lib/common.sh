@@ -1,6 +1,11 @@
 # Shared by every command of the lab: options, names, messages and time. Sourced, never run.
 set -euo pipefail
 
+if [[ $OSTYPE != linux* || -z ${EPOCHREALTIME:-} ]]; then
+  echo "$0 needs Linux and bash 5. Any machine with Docker can run the lab of docker-compose.lab.yml instead" >&2
+  exit 1
+fi
+
 lab_lib=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 repository=$(dirname "$(dirname "$lab_lib")")
 # Root's PATH lacks these after a plain `su`.
@@ -22,7 +27,9 @@ use() {
   for part; do . "$lab_lib/$part.sh"; done
 }
 
-is_debian_13() { grep -qsx VERSION_CODENAME=trixie /etc/os-release; }
+is_debian() { grep -qsx ID=debian /etc/os-release; }
+is_debian_12() { grep -qsx VERSION_CODENAME=bookworm /etc/os-release; }
+without_debian='Any machine with Docker can run the lab of docker-compose.lab.yml instead'
 
 say() { printf '%s\n' "$*"; }
 

@@ -25,6 +25,10 @@ launch() {
         daemon_pid "$1" containerd >/dev/null || start_daemon containerd "$1"
         command+=(--containerd /run/containerd/containerd.sock)
       fi
+      # Docker 29 gives each container a time namespace, which Debian's runc 1.1 rejects.
+      if [[ $(host_engine "$1") = @(29|[3-9])* && $(enter "$1" runc --version) = 'runc version 1.1.'* ]]; then
+        command+=(--feature time-namespaces=false)
+      fi
       case $(host_engine "$1") in
         *+containerd) command+=(--feature containerd-snapshotter=true) ;;
         *+nftables)

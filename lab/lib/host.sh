@@ -49,7 +49,7 @@ power_on() {
   home=$(host_home "$1")
   namespace=/run/netns/$(host_namespace "$1")
   mkdir -p "$home/log"
-  host_engine "$1" >"$home/engine.new"
+  resolve_engine "$(host_engine "$1")" >"$home/engine.new"
   mv "$home/engine.new" "$home/engine"
   write_name_files
   plug_host "$1"

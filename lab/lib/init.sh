@@ -41,6 +41,10 @@ if [ ! -e "$disk/.installed" ]; then
   tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
   cp "$lab/resolv.conf" /etc/resolv.conf
   cp "$lab/meshnet.conf" /etc/meshnet/meshnet.conf
+  if [ -e "$lab/compose" ]; then
+    mkdir -p /root/.docker/cli-plugins
+    cp -P "$lab/compose" /root/.docker/cli-plugins/docker-compose
+  fi
   touch "$disk/.installed"
 fi
 cp "$lab/hosts" /etc/hosts

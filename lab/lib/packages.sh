@@ -2,9 +2,12 @@
 
 # One "command package" a line.
 lab_requirements() {
-  if is_debian_13; then echo docker docker-cli; else echo docker docker.io; fi
+  # Elsewhere, these packages could replace the machine's own Docker.
+  if is_debian; then
+    if is_debian_12; then echo docker docker.io; else echo docker docker-cli; fi
+    printf '%s\n' 'dockerd docker.io' 'docker-compose docker-compose'
+  fi
   cat <<'TXT'
-dockerd docker.io
 ip iproute2
 iptables iptables
 nft nftables
@@ -14,7 +17,6 @@ dig bind9-dnsutils
 tcpdump tcpdump
 ethtool ethtool
 iperf3 iperf3
-docker-compose docker-compose
 redis-server redis-server
 redis-cli redis-tools
 busybox busybox-static
@@ -60,10 +62,28 @@ missing_packages() {
 
 has_library() { [[ $(ldconfig -p) == *"$1 "* ]]; }
 
+# Without Debian's packages, the lab's hosts run the machine's own Docker. Docker Desktop and the snap offer no dockerd.
+need_own_docker() {
+  local program
+  for program in docker dockerd containerd runc; do
+    type -P "$program" >/dev/null ||
+      die "this machine is not Debian and has no $program: install Docker Engine 20.10 or later. $without_debian"
+  done
+  [[ $(dockerd --version) = *' version '[2-9][0-9].* ]] ||
+    die "this machine has $(dockerd --version): install Docker Engine 20.10 or later. $without_debian"
+}
+
+need_apt() {
+  type -P apt-get >/dev/null ||
+    die "this machine has no apt-get: install what Debian has in the packages $*. $without_debian"
+}
+
 ensure_packages() {
   local missing from=$EPOCHREALTIME
+  is_debian || need_own_docker
   missing=$(missing_packages "$@" | sort -u | tr '\n' ' ')
   [ -n "$missing" ] || return 0
+  need_apt "${missing% }"
   say "installing $missing"
   # shellcheck disable=SC2086 # one word a package
   install_without_services $missing
@@ -73,6 +93,7 @@ ensure_packages() {
 # Debian's docker.io and redis-server would start a service of their own; the lab wants the programs only.
 install_without_services() {
   local policy=/usr/sbin/policy-rc.d ours=no log
+  need_apt "$@"
   # Labs that start at once take turns: a second apt-get would fail, and each removes the policy.
   flock 7
   log=$(mktemp)
@@ -86,7 +107,7 @@ install_without_services() {
   if [ $ours = yes ]; then rm -f "$policy"; fi
   if [ $result != 0 ]; then
     tail -n 20 "$log" >&2
-    die "apt-get could not install $*; the whole log is in $log"
+    die "apt-get could not install $*; the whole log is in $log. $without_debian"
   fi
   rm -f "$log"
 } 7>/run/lock/meshnet-lab-apt

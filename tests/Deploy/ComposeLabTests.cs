@@ -9,7 +9,7 @@ public sealed class ComposeLabTests(ComposedHosts hosts) : IClassFixture<Compose
 
     [LongTheory]
     [InlineData("20.10")]
-    [InlineData("28")]
+    [InlineData("newest")]
     public async Task Three_hosts_find_each_other_outlive_their_containers_and_leave_nothing(string release)
     {
         string program = await ComposeOf(release);

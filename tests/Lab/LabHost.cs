@@ -30,6 +30,11 @@ public sealed class LabHost(DockerLab lab, int number)
     /// <summary>What this host's PATH begins with: the programs of its engine, unless they are the machine's own.</summary>
     public string EnginePath => Path.Combine("/var/cache/meshnet-lab/engines", Engine.Split('+')[0], "bin");
 
+    /// <summary>The Compose that comes with its engine. With Debian's 20.10, that is Compose 1.</summary>
+    public string Compose => Array.Find(
+        [$"{EnginePath}/docker-compose", "/usr/libexec/docker/cli-plugins/docker-compose"],
+        File.Exists) ?? "docker-compose";
+
     /// <summary>Its / as this machine sees it.</summary>
     public string Root => $"/proc/{lab.InitOf(number)}/root";
 
@@ -130,7 +135,7 @@ public sealed class LabHost(DockerLab lab, int number)
         $"{Root}/proc/{(await Docker("inspect", "-f", "{{.State.Pid}}", container)).Output}/ns/net";
 
     public Task<CommandResult> CreateNetwork(string name, params string[] options) =>
-        Docker(["network", "create", "-d", "meshnet", "--ipam-driver", "meshnet", .. options, name]);
+        Docker(["network", "create", "-d", "meshnet", "--ipam-driver", "meshnet", .. BothShapesAttribute.Deal(options), name]);
 
     /// <summary>The names of this engine's meshnet networks.</summary>
     public async Task<string[]> Networks() =>

@@ -16,7 +16,7 @@ public sealed class LongTheoryAttribute : TheoryAttribute
 
 internal static class LongTests
 {
-    private const string Reason = "takes long: tests/run --long runs it";
+    public const string Reason = "takes long: tests/run --long runs it";
 
     /// <summary>1 for all, or a list with commas of CLASS and CLASS.TEST.</summary>
     private static readonly string[] s_wanted = (Environment.GetEnvironmentVariable("MESHNET_TESTS_LONG") ?? "").Split(',');

@@ -11,7 +11,7 @@ public sealed class AbortTests : IDisposable
     public async Task A_failure_followed_by_a_crash_gets_no_retry()
     {
         (await _checkout.Run("flaky last crash", [])).EndsWith(1, "0 retried", "7 passed, 2 failed, 0 skipped");
-        Assert.Single(_checkout.Runs, "flaky on 20.10");
+        Assert.Single(_checkout.Runs, "flaky on newest");
     }
 
     [Fact]

@@ -26,6 +26,7 @@ internal sealed class MockCheckout : IDisposable
 
         Write("tests/Lab/selection.txt", "feature: NetworkTests.Selected");
         Write("tests/Lab/crowded.txt", "feature: NetworkTests.Remaining");
+        Write("tests/Lab/engines.txt", "one: NetworkTests.Selected\nother: NetworkTests.Remaining");
         Write("lab/lib/product.sh", "artifacts=$repository/artifacts; dotnet_root() { echo $repository/sdk; }");
         Write("sdk/dotnet", $$"""
             #!/bin/bash
@@ -54,6 +55,7 @@ internal sealed class MockCheckout : IDisposable
         [
             "ensure_packages", "check_engines", "ensure_engines", "build_image", "publish_product", "share_compiler", "stop_compiler", "remove_labs",
             "remove_machines", "remove_old_leftovers", "ensure_conda_programs", "trace_drops", "remove_drop_trace",
+            "resolve_engine", "is_debian",
         ];
         Write("tests/lib/leftovers.sh", string.Concat(functions.Select(name => $"{name}() {{ :; }}\n")));
         Write("tests/Deploy/SlowTests.cs", "[LongFact]");

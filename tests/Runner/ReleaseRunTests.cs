@@ -7,6 +7,7 @@ public sealed class ReleaseRunTests : IDisposable
 
     public ReleaseRunTests() => _checkout.Write("tests/lib/release-stages.sh", """
         stages=(one two three)
+        reason_not_to_run() { if [ "$SPECIMENS" = "$1:absent" ]; then echo "get its programs"; fi; }
         declare -A described=([one]=first [two]=second [three]=third)
         prepare_stage() { [[ $SPECIMENS != *"lacks-$1"* ]] || die "the machine lacks something"; }
         test_stage() {
@@ -197,6 +198,16 @@ public sealed class ReleaseRunTests : IDisposable
 
     [Fact]
     public async Task An_unknown_stage_is_refused() => (await Release("", "four")).Complains("use one two three");
+
+    [Fact]
+    public async Task A_stage_without_its_programs_is_not_run_and_fails_nothing()
+    {
+        await _checkout.Commit();
+
+        CommandResult run = await Release("two:absent");
+
+        Assert.Matches("two +not run .*get its programs\n.*\n2 passed, 0 failed, 1 skipped$", run.Output);
+    }
 
     private Task<CommandResult> Release(string plan, params string[] stages) => _checkout.Run(plan, ["--release", .. stages]);
 }

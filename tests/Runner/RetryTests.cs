@@ -35,6 +35,6 @@ public sealed class RetryTests : IDisposable
     {
         CommandResult run = await _checkout.Run("flaky1 flaky2", ["--all"]);
         run.EndsWith(1, "2 retried", "12 passed, 2 failed, 0 skipped");
-        Assert.Equal(["flaky1 on 28", "flaky2 on 28"], _checkout.Runs.Where(line => line.EndsWith("28", StringComparison.Ordinal)));
+        Assert.Equal(["flaky1 on 20.10", "flaky2 on 20.10"], _checkout.Runs.Where(line => line.EndsWith("20.10", StringComparison.Ordinal)));
     }
 }

@@ -13,8 +13,8 @@ public sealed class StageTests : IDisposable
         _checkout.Override("started_at=1.000000");
         CommandResult run = await _checkout.Run("pass", ["--all", "--share", "1"]);
         run.EndsWith(0, "0 retried", "12 passed, 0 failed, 0 skipped");
-        Assert.Equal(["pass on 20.10", "pass on 28"], _checkout.Runs);
-        Assert.Matches("(?s)share 1 of 1: SlowTests.*ok +Lab: 2 passed.*ok +Lab-crowded: 1 passed.*ok +Lab-28: 2 passed.*ok +demo-28", run.Stdout);
+        Assert.Equal(["pass on newest", "pass on 20.10"], _checkout.Runs);
+        Assert.Matches("(?s)share 1 of 1: SlowTests.*ok +Lab: 2 passed.*ok +Lab-crowded: 1 passed.*ok +Lab-20.10: 2 passed.*ok +demo", run.Stdout);
     }
 
     [Fact]
@@ -49,6 +49,7 @@ public sealed class StageTests : IDisposable
         Assert.DoesNotContain("LimitTests", dealt);
         Assert.DoesNotContain("NatHealingTests", dealt);
         Assert.Contains("DocsTests", dealt);
+        Assert.Contains("ComposeTests", dealt);
         Assert.Distinct(dealt);
     }
 

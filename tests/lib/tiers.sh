@@ -12,26 +12,24 @@ long_always=(
 
 # CI has time for the long tests of one more class, so each class is a share. Three do not fit, and only --long and
 # --release run them: ComposeLabTests and DaemonTests compile the program again, and LimitTests starts 1,900 containers.
+long_in_release_only=(ComposeLabTests DaemonTests LimitTests)
 long_classes_in() {
-  grep -rlsE --include='*Tests.cs' --exclude={ComposeLab,Daemon,Limit}Tests.cs '^\s*\[Long(Fact|Theory)' "$@" |
-    sed 's#.*/##; s/\.cs$//' | grep -vxFf <(printf '%s\n' "${long_always[@]}") | LC_ALL=C sort -u
+  grep -rlsE --include='*.cs' --exclude-dir={bin,obj} '^\s*\[(Long(Fact|Theory)|ComposeFact|\w+\(isLong: true)' "$@" |
+    sed 's#.*/##; s/\.cs$//' | grep -vxFf <(printf '%s\n' "${long_always[@]}" "${long_in_release_only[@]}") |
+    LC_ALL=C sort -u
 }
 mapfile -t long_classes < <(long_classes_in "$repository/tests")
 # shellcheck disable=SC2034 # tests/run reads it
 long_shares=${#long_classes[@]}
 
-selected_tests() { sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/$1.txt"; }
+# listed_tests LIST: the filter for the tests in tests/Lab/LIST.txt.
+listed_tests() {
+  sed -n 's/^[^#].*: \([A-Za-z0-9_.]*\)$/FullyQualifiedName=MeshNet.Lab.Tests.\1/p' "$repository/tests/Lab/$1.txt" |
+    paste -sd '|'
+}
 
 # The filter for the lab tests that touch every feature once, and for those of their project that need no lab.
-lab_selection() { echo "Category!=Lab|$(selected_tests selection | sed 's/^/FullyQualifiedName=/' | paste -sd '|')"; }
-
-# The filter for the tests that run again on hosts with neighbours.
-lab_crowded_tests() { selected_tests crowded | sed 's/^/FullyQualifiedName=/' | paste -sd '|'; }
-
-# The filter for what differs from one Docker release to the next.
-lab_engine_tests() {
-  printf 'FullyQualifiedName~.%s.\n' LabelTests LabelOptionTests LabelStartTests NetworkTests ComposeTests EngineRestartTests | paste -sd '|'
-}
+lab_selection() { echo "Category!=Lab|$(listed_tests selection)"; }
 
 # The filter for what can differ by kernel in tests/Linux. It leaves out parsers, plans and wireguard-go.
 kernel_tests() {

@@ -1,5 +1,6 @@
 namespace MeshNet.Lab.Tests;
 
+[BothShapes]
 public sealed class NameTests(DockerLab lab) : LabTest(lab)
 {
     [Theory]

@@ -20,43 +20,35 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
             ipam: {driver: meshnet}
         """;
 
-    /// <summary>Compose 2, where this machine has an engine that brings it. It talks to any engine.</summary>
-    private const string SecondGeneration = "/var/cache/meshnet-lab/engines/26/bin/docker-compose";
-
     [Fact]
     public async Task An_unchanged_compose_project_runs_on_several_hosts_and_scales()
     {
-        const string Program = "/usr/bin/docker-compose";
-        await StartReplicas(Program, "shop_web_1");
+        string name = await StartReplicas();
 
-        Assert.Equal(await Node2.AddressOf("shop_web_1", "shop_default"), await Resolve(Node2, "shop_web_1", "nearest.web"));
-        string replica = await Node1.AddressOf("shop_web_1", "shop_default");
-        Assert.Equal("shop_web_1.docker-node1.shop_default.", (await Node2.In("shop_web_1", "dig", "+short", "-x", replica)).Output);
-        Assert.Equal(replica, await Resolve(Node2, "shop_web_1", "shop_web_1.docker-node1.shop_default.meshnet.internal"));
+        Assert.Equal(await Node2.AddressOf(name, "shop_default"), await Resolve(Node2, name, "nearest.web"));
+        string replica = await Node1.AddressOf(name, "shop_default");
+        Assert.Equal($"{name}.docker-node1.shop_default.", (await Node2.In(name, "dig", "+short", "-x", replica)).Output);
+        Assert.Equal(replica, await Resolve(Node2, name, $"{name}.docker-node1.shop_default.meshnet.internal"));
         Assert.DoesNotContain("conflict", await Node3.Status(), StringComparison.Ordinal);
 
-        _ = (await Node2.Docker("pause", "shop_web_1")).Output;
+        _ = (await Node2.Docker("pause", name)).Output;
         await Node2.RunIdle("client", "--network", "shop_default");
         await Eventually.Prints("without a healthy one here, all", () => Node2.In("client", "dig", "+short", "nearest.web"), text => text.Split('\n').Length == 2);
-        _ = (await Node2.Docker("unpause", "shop_web_1")).Output;
+        _ = (await Node2.Docker("unpause", name)).Output;
     }
 
     [LongFact]
-    public async Task Each_compose_recreates_replicas_and_a_typed_name_stays_unique()
+    public async Task Compose_recreates_replicas_and_a_typed_name_stays_unique()
     {
-        foreach ((string program, string name) in new[] { ("/usr/bin/docker-compose", "shop_web_1"), (SecondGeneration, "shop-web-1") }.Where(one => File.Exists(one.Item1)))
-        {
-            await StartReplicas(program, name);
-            _ = (await Compose(program, Node2, "up", "-d", "--force-recreate", "web")).Output;
-            string again = await Node2.AddressOf(name, "shop_default");
-            await Eventually.Prints("the new replica has the name", () => Node1.In(name, "dig", "+short", $"{name}.docker-node2"), text => text == again);
+        string name = await StartReplicas();
+        _ = (await Compose(Node2, "up", "-d", "--force-recreate", "web")).Output;
+        string again = await Node2.AddressOf(name, "shop_default");
+        await Eventually.Prints("the new replica has the name", () => Node1.In(name, "dig", "+short", $"{name}.docker-node2"), text => text == again);
 
-            _ = (await Compose(program, Node1, "up", "-d", "db")).Output;
-            await Eventually.Prints("the second host knows db", () => Node2.In(name, "dig", "+short", "db"), text => text.Length > 0);
-            (await Compose(program, Node2, "up", "-d", "db")).Complains("endpoint with name shop-database-1 already exists in network shop_default, on host docker-node1");
-            (await Node3.Docker("run", "--rm", "--name", name, "--network", "shop_default", "lab", "true")).Complains($"endpoint with name {name} already exists");
-            _ = await Lab.Clear();
-        }
+        _ = (await Compose(Node1, "up", "-d", "db")).Output;
+        await Eventually.Prints("the second host knows db", () => Node2.In(name, "dig", "+short", "db"), text => text.Length > 0);
+        (await Compose(Node2, "up", "-d", "db")).Complains("endpoint with name shop-database-1 already exists in network shop_default, on host docker-node1");
+        (await Node3.Docker("run", "--rm", "--name", name, "--network", "shop_default", "lab", "true")).Complains($"endpoint with name {name} already exists");
     }
 
     [Fact]
@@ -70,16 +62,19 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
         Assert.Contains("it works", (await Node3.MeshNet("trace", "proxy.docker-node1", "proxy.docker-node2")).Output, StringComparison.Ordinal);
     }
 
-    private async Task StartReplicas(string program, string first)
+    /// <returns>The name of the first replica, which depends on the version of Compose.</returns>
+    private async Task<string> StartReplicas()
     {
-        _ = (await Compose(program, Node1, "up", "-d", "--scale", "web=2", "web")).Output;
-        _ = (await Compose(program, Node2, "up", "-d", "web")).Output;
+        _ = (await Compose(Node1, "up", "-d", "--scale", "web=2", "web")).Output;
+        _ = (await Compose(Node2, "up", "-d", "web")).Output;
+        string first = (await Node2.Docker("ps", "--format", "{{.Names}}")).Output;
         await Eventually.Prints("the service gives all replicas", () => Node2.In(first, "dig", "+short", "web"), text => text.Split('\n').Length == 3);
         Assert.Equal(await Node1.AddressOf(first, "shop_default"), await Resolve(Node2, first, $"{first}.docker-node1"));
+        return first;
     }
 
     private static async Task<string> Resolve(LabHost host, string container, string name) => (await host.In(container, "dig", "+short", name)).Output;
 
-    private static Task<CommandResult> Compose(string program, LabHost host, params string[] command) =>
-        host.Exec(Command.DefaultTimeout, [program, "-p", "shop", "-f", "-", .. command], input: Project);
+    private Task<CommandResult> Compose(LabHost host, params string[] command) =>
+        host.Exec(Command.DefaultTimeout, [Node1.Compose, "-p", "shop", "-f", "-", .. command], input: Project);
 }

@@ -1,6 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>One name for several containers.</summary>
+[BothShapes]
 public sealed class ServiceTests(DockerLab lab) : LabTest(lab)
 {
     private const int Questions = 90;

@@ -32,7 +32,7 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
     public async Task One_file_shares_its_networks_on_every_host_in_any_order_and_again()
     {
         long[] repairs = await Repairs();
-        foreach (string program in Programs())
+        foreach (string program in Hosts.Select(host => host.Compose).Distinct())
         {
             await OneFileSharesItsNetworks(program);
         }
@@ -79,7 +79,7 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
             (Ipam.Replace("]}", "], options: {a: b}}"), null),
             ($"labels: {{tier: a}}, {Ipam}", "label tier"),
             ($"driver_opts: {{mtu: 1300}}, {Ipam}", "option mtu"),
-            // Docker 20.10 shows an automatic IPv6 gateway with a prefix length, which Compose 5 cannot parse.
+            ($"enable_ipv6: true, {Ipam}", "IPv6"),
             ("enable_ipv6: true, " + Ipam.Replace("]", ", {subnet: 'fd00:79::/64', gateway: 'fd00:79::1'}]"), "IPv6"),
             (Ipam.Replace("/24", "/23"), "subnet"),
             (Ipam.Replace("/24", "/24, gateway: 10.79.0.9"), "gateway"),
@@ -142,10 +142,6 @@ public sealed class ComposeTests(DockerLab lab) : LabTest(lab)
         JsonElement counters = status.RootElement.GetProperty("Counters");
         return counters.GetProperty("kernel-repairs").GetInt64() + counters.GetProperty("gateway-repairs").GetInt64();
     }));
-
-    /// <summary>Debian's own, 1.29, and where a host's engine brings it the second generation's: each compares in its own way.</summary>
-    private IEnumerable<string> Programs() =>
-        Hosts.Select(host => Path.Combine(host.EnginePath, "docker-compose")).Distinct().Prepend("/usr/bin/docker-compose").Where(File.Exists);
 
     private async Task OneFileSharesItsNetworks(string program)
     {

@@ -5,7 +5,7 @@ namespace MeshNet.Lab.Tests;
 public sealed class EngineUpgradeTests : IAsyncLifetime
 {
     private const string Before = "20.10";
-    private const string After = "28";
+    private const string After = "newest";
 
     private readonly DockerLab _lab = DockerLab.Another(2, "--engine", Before);
 
@@ -30,13 +30,13 @@ public sealed class EngineUpgradeTests : IAsyncLifetime
 
         _ = (await _lab.Script("stop", ["1", LabHost.DockerDaemon])).Output;
         _ = (await _lab.Script("start", ["--engine", After, "1", LabHost.DockerDaemon], TimeSpan.FromMinutes(5))).Output;
-        Assert.StartsWith(After, (await Upgraded.Docker("version", "-f", "{{.Server.Version}}")).Output, StringComparison.Ordinal);
+        Assert.StartsWith(Upgraded.Engine, (await Upgraded.Docker("version", "-f", "{{.Server.Version}}")).Output, StringComparison.Ordinal);
 
         foreach (string name in (string[])["plugin", "labelled"])
         {
             (_, TimeSpan took) = await Eventually.Becomes(
                 $"peer reaches {name}", () => Other.In("peer", "ping", "-c", "1", "-W", "1", name), result => result.Ok, TimeSpan.FromSeconds(30));
-            Figures.Print($"engine upgraded from {Before} to {After} in place: container '{name}' answers by name {Figures.Milliseconds(took)} later");
+            Figures.Print($"engine upgraded from {Before} to {Upgraded.Engine} in place: container '{name}' answers by name {Figures.Milliseconds(took)} later");
         }
 
         Assert.Contains("demo", await Upgraded.Networks());

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>All that labels can ask for, and what becomes of what they cannot have.</summary>
+[BothShapes]
 public sealed partial class LabelOptionTests(DockerLab lab) : LabTest(lab)
 {
     [Theory]

@@ -1,5 +1,6 @@
 namespace MeshNet.Lab.Tests;
 
+[BothShapes]
 public sealed class LabelTests(DockerLab lab) : LabTest(lab)
 {
     private static readonly string[] Labelled = ["--network", "none", "--label", "meshnet.network=demo"];

@@ -4,15 +4,15 @@ using MeshNet.Testing;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>
-/// Plays drawn sequences of commands on Docker 28 and 20.10: half of them without delay, a quarter over slow uplinks,
+/// Plays drawn sequences of commands on the newest Docker and 20.10: half without delay, a quarter over slow uplinks,
 /// and a quarter with a host off. Each command must succeed at the first attempt, as on Docker's bridge.
 /// </summary>
 [Trait("Category", "Lab")]
 public sealed class SequenceTests : IAsyncLifetime
 {
-    private readonly DockerLab _lab = DockerLab.Another(3, "--engine", "28,20.10", "--public", "--site", "home=2");
+    private readonly DockerLab _lab = DockerLab.Another(3, "--engine", "newest,20.10", "--public", "--site", "home=2");
 
-    private string Compose => $"{_lab.Hosts[0].EnginePath}/docker-compose --progress quiet -p shop -f /tmp/shop.yml";
+    private string Compose => $"{_lab.Hosts[0].Compose} --progress quiet -p shop -f /tmp/shop.yml";
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 

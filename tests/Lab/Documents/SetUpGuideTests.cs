@@ -40,7 +40,7 @@ public sealed class SetUpGuideTests
         {
             await Task.WhenAll(docs.Lab.Hosts.Select(host => Shell(host, $"""
                 mkdir -p /root/.docker/cli-plugins
-                ln -s {ComposeFactAttribute.Program} /root/.docker/cli-plugins/docker-compose
+                ln -sf {ComposeFactAttribute.Program} /root/.docker/cli-plugins/docker-compose
                 docker create --name seed --workdir /data lab redis-server --protected-mode no
                 docker commit seed redis
                 docker rm seed

@@ -3,6 +3,7 @@ using MeshNet.Linux.Tests.Support;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>What a container with Docker's default capabilities sends in the name of another, seen on its own host and on another.</summary>
+[BothShapes]
 public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
 {
     private const int Sent = 20;

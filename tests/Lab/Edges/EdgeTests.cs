@@ -8,7 +8,7 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
 {
     private const string Outside = "203.0.113.10";
 
-    [LongFact]
+    [Fact]
     public async Task Ports_and_outbound_connections_pass_the_edge_while_daemons_restart()
     {
         await AddEdge();

@@ -4,6 +4,7 @@ using MeshNet.Lab.Tests.Oracle;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>A host that reaches containers by address and by name: <c>meshnet network expose</c>.</summary>
+[BothShapes]
 public sealed class ExposeTests(DockerLab lab) : LabTest(lab)
 {
     private const string Vip = "10.68.0.200";

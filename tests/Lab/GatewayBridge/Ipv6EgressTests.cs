@@ -6,7 +6,7 @@ public sealed class Ipv6EgressTests : IAsyncLifetime
 {
     private const string Outside = "2001:db8:113::10";
 
-    private readonly DockerLab _lab = DockerLab.Another(hosts: 2, "--underlay", "both", "--engine", "28");
+    private readonly DockerLab _lab = DockerLab.Another(hosts: 2, "--underlay", "both", "--engine", "newest");
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 

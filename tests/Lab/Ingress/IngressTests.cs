@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>A service's port on every host, by the label <c>meshnet.ingress</c>.</summary>
+[BothShapes]
 public sealed class IngressTests(DockerLab lab) : LabTest(lab)
 {
     private const int Questions = 120;

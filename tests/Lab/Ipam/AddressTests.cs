@@ -1,5 +1,6 @@
 namespace MeshNet.Lab.Tests;
 
+[BothShapes]
 public sealed class AddressTests(DockerLab lab) : LabTest(lab)
 {
     [Fact]

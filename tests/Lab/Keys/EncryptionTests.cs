@@ -1,6 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>Encrypted networks as their owners see them. <see cref="WiretapTests"/> is about those who must see nothing.</summary>
+[BothShapes]
 public sealed class EncryptionTests(DockerLab lab) : LabTest(lab)
 {
     /// <summary>A new tunnel may need another attempt of WireGuard's, which comes after five seconds.</summary>

@@ -1,6 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>Names and virtual IPs while some containers cannot answer.</summary>
+[BothShapes]
 public sealed class DeadHostTests(DockerLab lab) : LabTest(lab)
 {
     private static readonly TimeSpan s_detection = TimeSpan.FromSeconds(40);

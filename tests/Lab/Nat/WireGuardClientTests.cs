@@ -16,7 +16,7 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
 
     public sealed class Sites() : SharedNatLab(3, "--site", "home=3");
 
-    [LongFact]
+    [Fact]
     public async Task A_laptop_reaches_its_networks_and_nothing_else_until_it_is_removed()
     {
         await Nat.CreateNetwork(Gateway, "secret", "-o", "encrypted", "--ipv6");

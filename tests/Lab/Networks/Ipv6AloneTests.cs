@@ -6,7 +6,7 @@ namespace MeshNet.Lab.Tests;
 [Trait("Category", "Lab")]
 public sealed class Ipv6AloneTests : IAsyncLifetime
 {
-    private readonly DockerLab _lab = DockerLab.Another(hosts: 3, "--engine", "28,20.10");
+    private readonly DockerLab _lab = DockerLab.Another(hosts: 3, "--engine", "newest,20.10");
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 

@@ -1,6 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>Networks that carry both families, looked at with ping, dig and iproute2.</summary>
+[BothShapes]
 public sealed class Ipv6Tests(DockerLab lab) : LabTest(lab)
 {
     private const string Subnet = "fd00:69::/64";

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace MeshNet.Lab.Tests;
 
 /// <summary>A network that any host has a container for, running or not, outlives a prune or a removal on any host.</summary>
+[BothShapes]
 public sealed class PruneTests(DockerLab lab) : LabTest(lab)
 {
     private static readonly string[] Kept = ["made", "ended", "crashing"];

@@ -1,6 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>Containers that let in only some: by their network's icc=false, and by a label.</summary>
+[BothShapes]
 public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
 {
     [Fact]

@@ -91,8 +91,8 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
         const string Script = """
             cd /tmp; echo "$0" >shop.yml; echo "$1" >labels.yml
             # Compose 1 cannot recreate a container on Docker 28, whose images have no ContainerConfig.
-            /usr/bin/docker-compose -p shop -f shop.yml rm -sf "$2"
-            /usr/bin/docker-compose -p shop -f shop.yml -f labels.yml up -d "$2"
+            docker compose -p shop -f shop.yml rm -sf "$2"
+            docker compose -p shop -f shop.yml -f labels.yml up -d "$2"
             """;
         CommandResult[] starts = await Task.WhenAll(
             Hosts.Zip(["proxy", "web", "db"], (host, name) => host.Exec("sh", "-ec", Script, Shop, labels, name)));
