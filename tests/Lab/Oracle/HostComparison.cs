@@ -102,7 +102,8 @@ public static class HostComparison
         from endpoint in state.Mesh.Endpoints
         where state.NatNetworks.Contains(endpoint.Network)
         join container in state.Containers on endpoint.Container equals container.Id
-        where container.Networks.ContainsKey(endpoint.Network) || container.UsesGateway
+        where container.Networks.ContainsKey(endpoint.Network)
+            || (container.UsesGateway && container.Labels.FirstOrDefault(state.NatNetworks.Contains) == endpoint.Network)
         select endpoint;
 
     /// <summary>Where packets go, for each host that there is a path to.</summary>
@@ -226,6 +227,9 @@ public static class HostComparison
         // The first release does not write these, and leaves them alone after a downgrade.
         bool isolatesDockerGateway = state.Mesh.Self.Version != "0.1.0" && state.Links.Any(link => link.Name == "docker_gwbridge");
         tables = [.. tables, .. isolatesDockerGateway ? s_dockerGatewayTables : state.Tables.Intersect(s_dockerGatewayTables)];
+
+        // The first single-interface container with IPv6 adds it, and it stays as long as the bridge.
+        tables = [.. tables, .. state.Tables.Where(table => bridge.Length > 0 && table == "ip6 meshnet_gwbridge")];
 
         // The first firewall check with a container writes it.
         tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];
