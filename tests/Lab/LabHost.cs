@@ -78,6 +78,15 @@ public sealed class LabHost(DockerLab lab, int number)
         return result.Output;
     }
 
+    public async Task SetLiveRestore(bool isOn)
+    {
+        string value = isOn ? "true" : "false";
+        string write = $"echo '{{\"live-restore\": {value}}}' >/etc/docker/daemon.json";
+        _ = (await Exec("sh", "-ec", $"{write}; kill -HUP $(cat /run/lab/dockerd.pid)")).Output;
+        await Eventually.Prints(
+            $"live-restore is {value}", () => Docker("info", "-f", "{{.LiveRestoreEnabled}}"), text => text == value);
+    }
+
     /// <summary>What its daemon has logged.</summary>
     public string Log => lab.LogOf(number);
 

@@ -3,6 +3,7 @@ using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Mirror;
 using MeshNet.Actors.Docker.References;
 using MeshNet.Actors.Docker.Revive;
+using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 
@@ -48,19 +49,25 @@ public sealed class DockerActor : WorkQueueActor
     private ImmutableArray<EngineEvent> _alreadySeen = [];
     private ImmutableArray<EngineEvent> _atLast = [];
 
-    public DockerActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options, IProcessTable? processTable = null)
+    public DockerActor(
+        IEngine engine, IContainerProcesses processes, IDurableStore store, MeshActors mesh, DockerOptions options,
+        IProcessTable? processTable = null)
         : base(new(options.Again))
     {
         _engine = engine;
         _mesh = mesh;
         _options = options;
         _log = Context.GetLogger();
+        IActorRef revive = Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive");
+        Props lost = PropsFactory.Create(() => new LostNetworksActor(engine, processes, store, revive, options));
         _children =
         [
             Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
             _labels = Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
             Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
-            Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive"),
+            revive,
+            Context.ActorOf(lost, "lost-networks"),
+            Context.ActorOf(PropsFactory.Create(() => new ClosedPortsActor(engine, mesh.Gateway, options)), "ports"),
             _references = Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh, options)), "references"),
             .. processTable is null ? [] : new[] { Context.ActorOf(PropsFactory.Create(() => new ExitWatchActor(processTable, mesh.Mesh)), "exits") },
         ];
@@ -86,7 +93,8 @@ public sealed class DockerActor : WorkQueueActor
     }
 
     public static FeatureActor Feature(IEngine engine, IContainerProcesses processes) =>
-        FeatureActor.Of("docker-events", (setup, parts) => new DockerActor(engine, processes, parts.Actors, setup.Docker, setup.Adapters.ProcessTable));
+        FeatureActor.Of("docker-events", (setup, parts) => new DockerActor(
+            engine, processes, setup.Adapters.Store, parts.Actors, setup.Docker, setup.Adapters.ProcessTable));
 
     protected override SupervisorStrategy SupervisorStrategy() => new RestartWithBackOff();
 

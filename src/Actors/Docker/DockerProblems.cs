@@ -82,6 +82,42 @@ public static class DockerProblems
         Help = "Only a restart gives the container a new interface.",
     };
 
+    public static readonly ProblemType<(string container, string network, string command)> NetworkLost = new(
+        "container-network-lost",
+        Severity.Critical,
+        "container {container} has lost network {network}, as happens on Docker 29 when a start fails",
+        Remedy.Fix("{command}"))
+    {
+        Delay = TimeSpan.FromSeconds(2),
+        Help = "The container was started again before the daemon could restore its network. The command connects it "
+            + "with its aliases and addresses. If you disconnected it on purpose while the daemon was down, connect "
+            + "and disconnect it once more.",
+    };
+
+    public static readonly ProblemType<(string container, string network)> NetworkSettingsLost = new(
+        "container-network-settings-lost",
+        Severity.Critical,
+        "container {container} has lost network {network} with any aliases and fixed address, as happens on Docker 29 "
+            + "when a start fails",
+        Remedy.Steps("create the container again, for example with 'docker compose up -d --force-recreate'"))
+    {
+        Help = "It happened before the daemon had saved the container's settings. The problem also ends when you "
+            + "connect the container to the network by hand.",
+    };
+
+    public static readonly ProblemType<string> PortsClosed = new(
+        "container-ports-closed",
+        Severity.Critical,
+        "the published ports of container {container} are closed, as happens on Docker 29 when a container's networks "
+            + "change after a live-restore",
+        Remedy.Fix("docker restart {container}"))
+    {
+        Delay = TimeSpan.FromSeconds(5),
+        Help = "After a restart with `live-restore`, Docker 29 cannot move a container's ports to or from a "
+            + "single-interface network. `docker network connect` may also fail with \"endpoint not found\". A "
+            + "restart of the container cures both.",
+    };
+
     public static readonly ProblemType<(string container, string networks, string error)> StaleReference = new(
         "container-network-stale",
         Severity.Warning,

@@ -64,6 +64,9 @@ public sealed record EngineContainerDetails(
     /// <summary>Its first start failed and the caller got the error, so Docker's restart policy does not apply yet.</summary>
     public bool NeverRan { get; init; }
 
+    /// <summary>The engine itself has published a port of it, as <c>docker port</c> shows.</summary>
+    public bool HasListedPorts { get; init; }
+
     public int StopSignal { get; init; }
 
     /// <summary>In the engine's notation: <c>80/tcp</c>.</summary>

@@ -31,6 +31,10 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The container's file cannot be read.</exception>
     string ReadHostname(string engineRoot, string containerId);
 
+    /// <summary>Does not wait for the end of a start. Null if there is no such container.</summary>
+    /// <exception cref="IOException">The container's file cannot be read.</exception>
+    StoredContainer? ReadConfig(string engineRoot, string containerId);
+
     /// <summary>Adds the container's own name to its hosts file, unless it is there.</summary>
     /// <exception cref="IOException">The container's file cannot be written.</exception>
     void AddHost(string engineRoot, string containerId, HostsEntry entry);

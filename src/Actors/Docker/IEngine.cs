@@ -41,6 +41,9 @@ public interface IEngine
     /// <summary>Reconnects a stopped container to the named network under the network's current id, keeping its address, aliases and other settings.</summary>
     Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken);
 
+    /// <summary>Connects a container, running or not, to a network that it lacks.</summary>
+    Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken);
+
     /// <summary>All networks, without their endpoints.</summary>
     Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken);
 
@@ -75,6 +78,9 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     /// <summary>Docker's major version; null for Podman, and for a build without a number.</summary>
     public int? MajorVersion =>
         int.TryParse(Version.Split('.')[0], CultureInfo.InvariantCulture, out int major) ? major : null;
+
+    /// <summary>It can lose a container's network at a failed start, and its ports after a live-restore.</summary>
+    public bool HasFaultsOf29 => MajorVersion >= 29;
 
     /// <summary>Formats a version for use in a message.</summary>
     public static string Describe(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";

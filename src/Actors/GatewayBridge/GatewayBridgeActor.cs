@@ -43,6 +43,7 @@ public sealed class GatewayBridgeActor : MatchingActor
         Receive<ConnectGatewayBridge>(Connect);
         Receive<DisconnectGatewayBridge>(request => _own.Forward(request));
         Receive<PublishPorts>(request => _own.Forward(request));
+        Receive<CheckPorts>(request => _own.Forward(request));
         Receive<ReserveOwnGateway>(request => _own.Forward(request));
         Receive<AwaitEngineGateway>(OnAwait);
         Receive<EngineEvent>(OnEngineEvent);

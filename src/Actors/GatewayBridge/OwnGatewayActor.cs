@@ -44,6 +44,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Receive<ConnectGatewayBridge>(Connect);
         Receive<PublishPorts>(Publish);
         Receive<ReserveOwnGateway>(Reserve);
+        Receive<CheckPorts>(Check);
         Receive<DisconnectGatewayBridge>(Disconnect);
         Receive<Lingered>(_ => OnLingered());
     }
@@ -194,6 +195,18 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         }
 
         asked.Then();
+    }
+
+    private void Check(CheckPorts request)
+    {
+        // The ports of a container that has ended must be free for its successor.
+        if (_leases.All.Values.Any(HasEnded))
+        {
+            OnDue(Pass.Change);
+        }
+
+        GatewayPorts.Settle(request.Ports, [.. _leases.All.Values], _kernel.PortError, out string refusal);
+        Sender.Tell(refusal.Length == 0 ? Acknowledged.Instance : new Refused(refusal, RefusalCode.StepFailed));
     }
 
     private void Reserve(ReserveOwnGateway request)

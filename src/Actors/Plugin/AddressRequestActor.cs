@@ -216,9 +216,9 @@ internal sealed class AddressRequestActor(
     }
 
     /// <summary>The mesh replies to the caller directly, because it may have to ask other hosts first.</summary>
-    private void ForwardToMesh(string container, string? name = null)
+    private void ForwardToMesh(string container, string likelyName = "")
     {
-        mesh.Mesh.Tell(request with { Container = container, Name = name ?? request.Name }, caller);
+        mesh.Mesh.Tell(request with { Container = container, LikelyName = likelyName }, caller);
         Finish();
     }
 

@@ -127,7 +127,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         Transitions();
         Receive<RequestPool>(request => Create(mesh, request), request => !request.V6);
         Receive<UnbindNetwork>(unbind => Unbind(mesh, unbind));
-        Receive<RequestAddress>(request => Identify(mesh, request), request => request is { Address: null, ForGateway: false });
+        Receive<RequestAddress>(request => Identify(mesh, request), request => !request.ForGateway);
         Receive<BindAddress>(bind => Bind(mesh, bind));
         Receive<DeleteEndpoint>(delete => Delete(mesh, delete));
         Receive<IMeshRequest>(mesh.Mesh.Forward);
@@ -142,6 +142,17 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
 
     private void Identify(MeshActors mesh, RequestAddress request)
     {
+        if (request.Name.Length > 0)
+        {
+            Context.System.EventStream.Publish(new ContainerConnecting(request.Name));
+        }
+
+        if (request.Address is not null)
+        {
+            mesh.Mesh.Forward(request);
+            return;
+        }
+
         IActorRef caller = Sender;
         bool isConnected = _isEngineConnected;
         AddressTurn turn = new(_lastTurn);
@@ -153,7 +164,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Bind(MeshActors mesh, BindAddress bind)
     {
         IActorRef caller = Sender;
-        Context.ActorOf(PropsFactory.Create(() => new BindRequestActor(mesh, _options.Timeout, bind, caller)));
+        IEngine? engine = _isEngineConnected ? _engine : null;
+        Context.ActorOf(PropsFactory.Create(() => new BindRequestActor(mesh, engine, _options, bind, caller)));
     }
 
     private void Join(MeshActors mesh, JoinSandbox join)

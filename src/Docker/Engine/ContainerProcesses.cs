@@ -36,6 +36,9 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         return File.Exists(path) ? ContainerHostsFile.ReadHostname(path) : "";
     }
 
+    public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
+        ContainerConfigFile.Read($"{engineRoot}/containers/{containerId}/config.v2.json");
+
     public void AddHost(string engineRoot, string containerId, HostsEntry entry)
     {
         string path = $"{engineRoot}/containers/{containerId}/hosts";

@@ -64,6 +64,13 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         await engine.Networks.ConnectNetworkAsync(Segment(networkId), connection, cancellationToken);
     });
 
+    public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken)
+    {
+        EndpointSettings settings = ContainerConfigFile.ToSettings(network);
+        NetworkConnectParameters connection = new() { Container = containerId, EndpointConfig = settings };
+        return Do(() => engine.Networks.ConnectNetworkAsync(Segment(network.Name), connection, cancellationToken));
+    }
+
     public Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken) =>
         ListAsync(Filter("status", "created"), cancellationToken);
 

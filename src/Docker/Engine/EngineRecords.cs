@@ -91,6 +91,7 @@ internal static class EngineRecords
         {
             Paused = details.State?.Paused == true,
             NeverRan = details.State?.Status == "created",
+            HasListedPorts = Ports(details.NetworkSettings?.Ports).Any(),
             StopSignal = StopSignal.Parse(details.Config?.StopSignal ?? ""),
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",

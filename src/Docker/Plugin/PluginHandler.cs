@@ -97,7 +97,11 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
             : MacAddress.TryParse(asked, out MacAddress parsed) && !parsed.IsMulticast ? parsed
             : throw new PluginException($"'{asked}' is not a unicast MAC address: use another --mac-address");
         uint? address = string.IsNullOrEmpty(request.Interface.Address) && ipv6 is not null ? null : Address(request.Interface.Address ?? "", "endpoint's address");
-        BindAddress bind = new(request.NetworkId, Endpoint(request.EndpointId), address, mac) { Ipv6 = ipv6 };
+        BindAddress bind = new(request.NetworkId, Endpoint(request.EndpointId), address, mac)
+        {
+            Ipv6 = ipv6,
+            Ports = [.. EndpointOptions.From(request.Options).PortMap.Select(Published)],
+        };
         EndpointBound created = await calls.AskAsync<EndpointBound>(bind, cancellationToken);
         // Docker treats it as an error if the response repeats a value from the request.
         return new()

@@ -19,6 +19,7 @@ public static class DockerFeature
             DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
             DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined, DockerProblems.Ignored,
             DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference, DockerProblems.StaleSubnet,
+            DockerProblems.NetworkLost, DockerProblems.NetworkSettingsLost, DockerProblems.PortsClosed,
             DockerProblems.Reconnected, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),

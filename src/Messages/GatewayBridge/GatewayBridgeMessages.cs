@@ -19,19 +19,8 @@ public sealed record ConnectGatewayBridge(EndpointId Endpoint, string ContainerI
 /// </summary>
 public sealed record PublishPorts(EndpointId Endpoint, ImmutableArray<PublishedPort> Ports);
 
-/// <summary>One <c>-p</c> of a container.</summary>
-/// <param name="Protocol">tcp, udp or sctp.</param>
-/// <param name="HostAddress">Where the host listens, or null for all of its addresses.</param>
-public sealed record PublishedPort(string Protocol, IPAddress? HostAddress, ushort HostPort, ushort ContainerPort)
-{
-    /// <summary>In a request such as <c>-p 8000-8009:80</c>, the last port to choose from; otherwise 0.</summary>
-    public ushort LastHostPort { get; init; }
-
-    public PortRange OnHost => new(Protocol, HostPort, HostPort);
-
-    /// <summary>On all of the host's addresses, or all of one family.</summary>
-    public bool IsOnAll => HostAddress is null || HostAddress.Equals(IPAddress.Any) || HostAddress.Equals(IPAddress.IPv6Any);
-}
+/// <summary>To the gateway bridge: are these host ports free? Answer: <see cref="Acknowledged"/> or a refusal.</summary>
+public sealed record CheckPorts(ImmutableArray<PublishedPort> Ports);
 
 /// <summary>To the gateway bridge: the endpoint is gone, and egress goes with its container's last. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DisconnectGatewayBridge(EndpointId Endpoint);

@@ -31,6 +31,9 @@ public sealed record RequestAddress(string PoolId, uint? Address, bool ForGatewa
     /// <summary>The container's name, which Docker sends since version 29; empty if unknown.</summary>
     public string Name { get; init; } = "";
 
+    /// <summary>Before Docker 29: the name of the new container that probably asks; empty if there is none.</summary>
+    public string LikelyName { get; init; } = "";
+
     /// <summary>The ids of the starting containers, if any of them may be the one; the likeliest comes first.</summary>
     public ValueArray<string> Candidates { get; init; } = [];
 }

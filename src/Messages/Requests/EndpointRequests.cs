@@ -7,6 +7,9 @@ public sealed record BindAddress(string EngineNetworkId, EndpointId Endpoint, ui
 {
     /// <summary>The IPv6 address that Docker has for it already, or null.</summary>
     public IPAddress? Ipv6 { get; init; }
+
+    /// <summary>The container's <c>-p</c> bindings, unless another of its networks has published them.</summary>
+    public ValueArray<PublishedPort> Ports { get; init; }
 }
 
 /// <summary>The endpoint has its address and its MAC.</summary>
@@ -18,6 +21,9 @@ public sealed record EndpointBound(NetworkId Network, EndpointId Endpoint, uint 
 
     /// <summary>For messages; null if the network has just been removed.</summary>
     public string? NetworkName { get; init; }
+
+    /// <summary>In the answer to <see cref="BindAddress"/>: the name that Docker sent with the address request.</summary>
+    public string ContainerName { get; init; } = "";
 
     /// <summary>Its address for display: IPv4 if it has one.</summary>
     public string AddressText => Ipv6Subnet.AllOffsets.Contains(Address) ? Ipv6.Split('/')[0] : Ipv4.ToText(Address);

@@ -58,10 +58,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
         else
         {
+            string containerName = allocator.State(address)?.Name ?? "";
             OwnEndpoint endpoint = Make(asked.Endpoint, binding.Network, allocator, address, asked.Mac);
             _created[endpoint.Id] = endpoint;
             context.Outbox.WriteForHost(Buckets.Endpoint, Key(endpoint.Id), endpoint.Encode());
-            Confirm(request, endpoint);
+            Confirm(request, endpoint, containerName);
         }
     }
 
@@ -70,6 +71,12 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         if (Find(asked.Endpoint) is not { } endpoint)
         {
             context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again", RefusalCode.Expired);
+        }
+        else if (endpoint.Record.Name.Length > 0 && (asked.Name.Length == 0 || asked.Name == endpoint.Record.Name)
+            && endpoint.Record.ContainerId.Length > 0)
+        {
+            // It took its name at CreateEndpoint.
+            Confirm(request, endpoint);
         }
         else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
         {
@@ -378,10 +385,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     private string? Ipv6Refusal(NetworkId id, uint address, IPAddress? ipv6) =>
         ipv6 is not null && context.Table.Network(id) is { } network ? Ipv6Addresses.Mismatch(network.Record, address, ipv6) : null;
 
-    internal void Confirm(long request, OwnEndpoint endpoint) =>
+    internal void Confirm(long request, OwnEndpoint endpoint, string containerName = "") =>
         context.Outbox.Reply(request, new EndpointBound(endpoint.Network, endpoint.Id, endpoint.Record.Address, endpoint.Record.Mac)
         {
             Ipv6 = context.Table.Network(endpoint.Network)?.Record.Ipv6TextOf(endpoint.Record.Address) ?? "",
+            ContainerName = containerName,
             NetworkName = context.Table.Network(endpoint.Network)?.Record.Name,
         });
 

@@ -39,11 +39,13 @@ public sealed class AddressService(
                 _firsts.Forget(id);
             }
 
-            Tenant tenant = new(asked.Container, ByLabel: false, asked.Name) { Candidates = asked.Candidates };
+            string likely = asked.Name.Length > 0 ? asked.Name : asked.LikelyName;
+            Tenant tenant = new(asked.Container, ByLabel: false, likely) { Candidates = asked.Candidates };
             Reserve(id, allocator, asked.Address, tenant, (address, reason) =>
             {
                 if (address is { } found)
                 {
+                    allocator.NameReservation(found, asked.Name);
                     context.Outbox.Reply(request, new AddressGranted(found, SubnetOf(allocator, found))
                     {
                         IsIpamOnly = context.Table.Network(id)?.IsIpamOnly == true,

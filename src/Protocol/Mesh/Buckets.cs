@@ -54,6 +54,9 @@ public static class Buckets
     /// <summary>A container's id → the labels that must apply before Docker answers after a boot.</summary>
     public const string BootLabels = "boot-labels";
 
+    /// <summary>A container's id → its networks with their settings, which Docker 29 can lose.</summary>
+    public const string ContainerNetworks = "container-networks";
+
     /// <summary>The refused and the watched connections of this host's containers.</summary>
     public const string Connections = "connections";
 }

@@ -204,6 +204,9 @@ public sealed class AddressAllocator
         Set(address, new(AddressPhase.Reserved, default, now + _settings.ReservationTimeout, container, byLabel));
     }
 
+    /// <summary>The name is not stored: it only serves the CreateEndpoint that follows at once.</summary>
+    public void NameReservation(uint address, string name) => _states[address] = _states[address] with { Name = name };
+
     /// <summary>Makes the next search for a free address start after this one.</summary>
     public void ResumeAfter(uint address) => _cursor = address + 1;
 

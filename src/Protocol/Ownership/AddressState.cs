@@ -22,6 +22,6 @@ public enum AddressPhase : byte
 /// <param name="ByLabel">That container is attached by its label.</param>
 public sealed record AddressState(AddressPhase Phase, EndpointId Endpoint, TimeSpan Until, string Container = "", bool ByLabel = false)
 {
-    /// <summary>That container's name when it stopped; empty if unknown.</summary>
+    /// <summary>That container's name when it stopped, or when the address was reserved; empty if unknown.</summary>
     public string Name { get; init; } = "";
 }

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
+using MeshNet.Actors.Tests.Support;
 
 namespace MeshNet.Actors.Tests.Docker;
 
@@ -26,6 +27,8 @@ public abstract class EngineTestKit : ActorTestKit
 
     internal FakeEngine Engine { get; } = new();
 
+    internal FakeStore Store { get; } = new();
+
     protected MeshView View
     {
         get => _view;
@@ -50,7 +53,7 @@ public abstract class EngineTestKit : ActorTestKit
 
     protected void Start(DockerOptions? options = null)
     {
-        Events = Sys.ActorOf(PropsFactory.Create(() => new DockerActor(Engine, Engine, Actors, options ?? new())), "docker");
+        Events = Sys.ActorOf(PropsFactory.Create(() => new DockerActor(Engine, Engine, Store, Actors, options ?? new())), "docker");
         RunUntilIdle();
     }
 

@@ -162,6 +162,36 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) =>
         Answer($"reconnect {containerId[0]} {networkName} {networkId[0]}", () => true);
 
+    /// <summary>What the engine has on its disk, by container.</summary>
+    public Dictionary<string, StoredContainer> Configs { get; } = new(StringComparer.Ordinal);
+
+    public StoredContainer? ReadConfig(string engineRoot, string containerId) => Configs.GetValueOrDefault(containerId);
+
+    public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
+        Answer($"connect {containerId[0]}", () =>
+        {
+            Configure(containerId, Configs[containerId] with { Networks = [.. Configs[containerId].Networks, network] });
+            return true;
+        });
+
+    /// <summary>Changes a container on the disk, in the list and for an inspection.</summary>
+    public void Configure(string id, StoredContainer config)
+    {
+        int row = Containers.FindIndex(container => container.Id == id);
+        Configs[id] = config;
+        Containers[row] = Containers[row] with
+        {
+            Running = config.Running,
+            References = [.. config.Networks.Select(network => new EngineReference(network.Name, ""))],
+        };
+        Details[id] = Details[id] with
+        {
+            ProcessId = config.Running ? 7 : 0,
+            StartError = config.StartError,
+            Endpoints = [.. config.Networks.Select(one => new EngineEndpoint("", "", []) { NetworkName = one.Name })],
+        };
+    }
+
     public Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken) =>
         Answer("networks", () => Networks.Select(network => network with { Attachments = [] }).ToImmutableArray());
 

@@ -94,7 +94,7 @@ public sealed class PluginAddressTests : PluginTestKit
         Ask(new RequestAddress("pool", null, ForGateway: false));
         ExpectMsg(Acknowledged.Instance);
         ExpectMsg(Acknowledged.Instance);
-        Assert.Equal([("", "web"), ("", "api")], Questions<RequestAddress>().Select(one => (one.Container, one.Name)));
+        Assert.Equal([("", "web"), ("", "api")], Questions<RequestAddress>().Select(one => (one.Container, one.LikelyName)));
     }
 
     [Fact]

@@ -85,13 +85,10 @@ public sealed class EngineRestartTests(DockerLab lab) : LabTest(lab)
 
     private async Task SetLiveRestore(bool isOn)
     {
-        string value = isOn ? "true" : "false";
         _ = await Lab.Script("start", ["1", "dockerd"], TimeSpan.FromMinutes(2));
         // Until then HUP would end it.
         await Serves();
-        _ = (await Node1.Exec("sh", "-ec", $"echo '{{\"live-restore\": {value}}}' >/etc/docker/daemon.json; kill -HUP $(cat /run/lab/dockerd.pid)")).Output;
-        await Eventually.Prints(
-            $"dockerd has live-restore {value}", () => Node1.Docker("info", "-f", "{{.LiveRestoreEnabled}}"), text => text.Trim() == value);
+        await Node1.SetLiveRestore(isOn);
     }
 
     private async Task Serves() => _ = await Eventually.Prints("dockerd serves", () => Node1.Docker("version"), _ => true, TimeSpan.FromMinutes(3));

@@ -49,7 +49,7 @@ internal sealed partial class Host
         Network.Tunnel = new(world.Loop, world.Underlay, Network, random.Child("tunnel")) { DropsRelayed = world.Broken.DroppingRelays };
         Routes = new HostRoutes(index);
         Plugin = new PluginSocket(world.Loop, random.Child("plugin"));
-        Engine = new Engine(Name, world.Loop, random.Child("engine"), Kernel, world.Live, Plugin);
+        Engine = new Engine(Name, world.Loop, random.Child("engine"), Kernel, world.Live, Plugin) { Is29 = index % 2 == 1 };
         Kernel.VniShared = (one, other, vni) =>
             world.Report(new("R13", $"{Name} has networks {one.ToShortString()} and {other.ToShortString()} under VNI {vni}"));
         Plugin.Unanswered = text => world.Report(new("bound", $"{Name}: {text}"));

@@ -38,6 +38,9 @@ internal sealed class Container(
     /// <summary>It has run once: from then on Docker's restart policy holds for it.</summary>
     public bool HasRun { get; set; }
 
+    /// <summary>Docker 29 has dropped its network, and would start it with only a loopback interface.</summary>
+    public bool HasLostNetwork { get; set; }
+
     public bool IsRunning => ProcessId != 0;
 
     public string SandboxPath => $"/run/docker/netns/{Id[..12]}";

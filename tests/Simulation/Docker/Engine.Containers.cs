@@ -138,6 +138,12 @@ internal sealed partial class Engine
             throw new EngineException(EngineFault.Refused, $"network {container.EngineNetworkId} not found");
         }
 
+        if (container.HasLostNetwork)
+        {
+            // The model has no containers without a network, so this one stays as it is until it is connected again.
+            throw new EngineException(EngineFault.Refused, container.StartError);
+        }
+
         int life = _life;
         container.Lock();
         try
@@ -148,6 +154,11 @@ internal sealed partial class Engine
             container.StartError = "";
             live.Began(host, container, kernel);
             Events.Emit(EngineEventKind.ContainerStarted, "", container.Id);
+        }
+        catch (EngineException failure) when (container.HasLostNetwork)
+        {
+            container.StartError = $"failed to set up container networking: {failure.Message}";
+            throw new EngineException(failure.Fault, container.StartError);
         }
         catch (EngineException failure)
         {
@@ -168,8 +179,8 @@ internal sealed partial class Engine
         string network = container.EngineNetworkId;
         // The first one answers for all, and gives the addresses of the next when it is used up.
         string pool = Pools[network][0];
-        AddressGranted granted = await InLifeAsync(
-            plugin.CallAsync<AddressGranted>(new RequestAddress(pool, container.WantedAddress, ForGateway: false)));
+        RequestAddress request = new(pool, container.WantedAddress, false) { Name = Is29 ? container.Name : "" };
+        AddressGranted granted = await InLifeAsync(plugin.CallAsync<AddressGranted>(request));
         await DawdleAsync();
         if (!Networks.ContainsKey(network) || _removing.Contains(network))
         {
@@ -193,6 +204,7 @@ internal sealed partial class Engine
         catch (EngineException)
         {
             await EndEndpointAsync(container, isJoined);
+            container.HasLostNetwork = Is29 && isJoined;
             throw;
         }
     }

@@ -16,6 +16,7 @@ internal sealed partial class Engine(
         ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
 
     private readonly SortedSet<string> _removing = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _creating = new(StringComparer.Ordinal);
     private int _life;
 
     public SortedDictionary<string, EngineNetwork> Networks { get; } = new(StringComparer.Ordinal);
@@ -41,6 +42,12 @@ internal sealed partial class Engine(
     /// <summary>dockerd takes as long as a real one to store a new network, and then to answer.</summary>
     public bool HasLatency { get; set; }
 
+    /// <summary>
+    /// It locks a network's name during its creation, names the container that needs an address, and drops the network
+    /// of one whose join fails.
+    /// </summary>
+    public bool Is29 { get; init; }
+
     public bool IsPruning { get; private set; }
 
     public string Host => host;
@@ -50,6 +57,7 @@ internal sealed partial class Engine(
     {
         _life++;
         IsUp = false;
+        _creating.Clear();
         Events.Break();
         foreach (Container container in Containers.Values.ToArray())
         {
@@ -84,6 +92,23 @@ internal sealed partial class Engine(
     /// <summary><c>docker network create</c>.</summary>
     /// <exception cref="EngineException">Refused.</exception>
     public async Task<string> CreateNetworkAsync(EngineNetworkSpec spec)
+    {
+        while (Is29 && !_creating.Add(spec.Name))
+        {
+            await plugin.PassAsync(TimeSpan.FromMilliseconds(10));
+        }
+
+        try
+        {
+            return await CreateCoreAsync(spec);
+        }
+        finally
+        {
+            _creating.Remove(spec.Name);
+        }
+    }
+
+    private async Task<string> CreateCoreAsync(EngineNetworkSpec spec)
     {
         CheckUp();
         if (Networks.Values.Any(network => network.Name == spec.Name))

@@ -10,7 +10,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         engine.IsUp ? engine.Events.WatchAsync(since, handler) : Task.FromException(Unreachable());
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        Answer(() => new EngineDescription("20.10.24", "/var/lib/docker"));
+        Answer(() => new EngineDescription(engine.Is29 ? "29.7.2" : "20.10.24", "/var/lib/docker"));
 
     public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.Values.Select(Row).ToImmutableArray());
@@ -44,6 +44,14 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
             engine.Reconnect(containerId, networkId);
             return true;
         });
+
+    public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
+        Answer(() => engine.Containers.GetValueOrDefault(containerId)?.HasLostNetwork = false);
+
+    public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
+        engine.Containers.GetValueOrDefault(containerId) is { } one
+            ? new(one.Name, one.IsRunning, one.StartError, one.HasLostNetwork ? [] : [new(one.NetworkName, [])])
+            : null;
 
     public Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken) =>
         Answer(() => engine.Networks.Values.Select(network => network with { Attachments = [] }).ToImmutableArray());
@@ -110,7 +118,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         [container.EngineNetworkId])
     {
         IsNewOrRemoved = !container.HasRun,
-        References = [new(container.NetworkName, container.EngineNetworkId) { FixedAddress = container.WantedAddress is { } wanted ? Ipv4.ToText(wanted) : "" }],
+        References = container.HasLostNetwork ? [] : [new(container.NetworkName, container.EngineNetworkId) { FixedAddress = container.WantedAddress is { } wanted ? Ipv4.ToText(wanted) : "" }],
     };
 
     private static EngineContainerDetails Details(Container container) => new(
@@ -123,10 +131,13 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         "",
         container.Labels,
         [],
-        [new EngineEndpoint(container.EngineNetworkId, container.EngineEndpointId, [container.Id[..12]])])
+        container.HasLostNetwork ? [] : [EndpointOf(container)])
     {
         NeverRan = !container.HasRun,
     };
+
+    private static EngineEndpoint EndpointOf(Container one) =>
+        new(one.EngineNetworkId, one.EngineEndpointId, [one.Id[..12]]) { NetworkName = one.NetworkName };
 
     private Task<T> Answer<T>(Func<T> answer) => engine.IsUp ? Task.FromResult(answer()) : Task.FromException<T>(Unreachable());
 

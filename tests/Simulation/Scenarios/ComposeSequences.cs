@@ -135,7 +135,16 @@ internal sealed class ComposeSequences(Stage stage, CommandSequence sequence, Ho
         {
             ImmutableSortedDictionary<string, string> labels =
                 s_none.Add("com.docker.compose.network", key).Add("com.docker.compose.project", "shop");
-            await host.Engine.CreateNetworkAsync(new($"shop_{key}", false, sequence.SubnetOf(key), "", s_none, labels));
+            EngineNetworkSpec spec = new($"shop_{key}", false, sequence.SubnetOf(key), "", s_none, labels);
+            try
+            {
+                await host.Engine.CreateNetworkAsync(spec);
+            }
+            catch (EngineException conflict) when (conflict.Message == $"network with name {spec.Name} already exists")
+            {
+                // After the engine's own conflict, Compose looks the network up again and uses it.
+                continue;
+            }
         }
 
         await Dawdle(host, 100);

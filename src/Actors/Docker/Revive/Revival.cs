@@ -12,20 +12,23 @@ internal enum RevivalState
     Waiting,
     Started,
     Refused,
-    NotInspected,
+
+    /// <summary>It cannot be inspected, as during a start, or has yet to get a lost network back.</summary>
+    NotReady,
 }
 
 /// <param name="Error">That of the failed call or, for a container that was started, of Docker's own attempt.</param>
 internal sealed record RevivalOutcome(string Id, RevivalState State, string Error = "");
 
 /// <summary>Decides which stopped containers of a listing should be running, and starts them.</summary>
-internal sealed class Revival(IEngine engine, EngineListing listing)
+internal sealed class Revival(IEngine engine, EngineListing listing, RequiredNetworks required)
 {
     /// <summary>"remote: " is Docker's prefix for errors from a network or IPAM plugin.</summary>
     private static readonly string[] s_networkErrors = ["plugin", "remote: ", "network", "endpoint", EngineNames.Driver];
     private static readonly string[] s_dependencyErrors = ["non running container", "is not running", "is restarting"];
 
-    private readonly HashSet<string> _inMesh = [.. listing.MeshContainers.Select(container => container.Id)];
+    private readonly HashSet<string> _inMesh =
+        [.. listing.MeshContainers.Select(container => container.Id), .. required.ById.Keys];
 
     /// <summary>Starts them one at a time, so that the plugin can tell which one requests an address.</summary>
     public async Task<ImmutableArray<RevivalOutcome>> RunAsync(ImmutableArray<string> ids)
@@ -39,7 +42,7 @@ internal sealed class Revival(IEngine engine, EngineListing listing)
             }
             catch (EngineException failure)
             {
-                outcomes.Add(new(id, RevivalState.NotInspected, failure.Message));
+                outcomes.Add(new(id, RevivalState.NotReady, failure.Message));
             }
         }
 
@@ -55,7 +58,7 @@ internal sealed class Revival(IEngine engine, EngineListing listing)
     {
         EngineContainerDetails? container = await InspectAsync(id);
         if (container is not { RestartPolicy: "always" or "unless-stopped" or "on-failure" }
-            || !await NeedsMeshAsync(container, []))
+            || !await NeedsMeshAsync(container, new(StringComparer.Ordinal)))
         {
             return new(id, RevivalState.LeftAlone);
         }
@@ -75,11 +78,13 @@ internal sealed class Revival(IEngine engine, EngineListing listing)
             }
         }
 
-        return await StartAsync(container);
+        return required.AreMissingIn(container)
+            ? new(id, RevivalState.NotReady, "Docker has dropped one of its networks")
+            : await StartAsync(container);
     }
 
     /// <summary>Whether it is on a mesh network, or depends on such a container, even through others.</summary>
-    private async Task<bool> NeedsMeshAsync(EngineContainerDetails container, HashSet<string> visited)
+    private async Task<bool> NeedsMeshAsync(EngineContainerDetails container, SortedSet<string> visited)
     {
         if (_inMesh.Contains(container.Id))
         {

@@ -26,8 +26,9 @@ internal sealed class ReviveActor : WorkQueueActor
     private readonly SortedSet<string> _waiting = new(StringComparer.Ordinal);
 
     /// <summary>The last listing's stopped containers, unless they were started or removed since.</summary>
-    private HashSet<string> _stopped = [];
+    private SortedSet<string> _stopped = [];
     private EngineListing? _listing;
+    private RequiredNetworks? _required;
     private bool _isAttempting;
 
     public ReviveActor(IEngine engine, DockerOptions options)
@@ -37,6 +38,11 @@ internal sealed class ReviveActor : WorkQueueActor
         Receive<EngineListed>(listed => OnListed(listed.Listing));
         Receive<EngineAway>(_ => Queue.RemoveWaiting(_ => true));
         Receive<EngineEvent>(OnEvent);
+        Receive<RequiredNetworks>(required =>
+        {
+            _required = required;
+            StartSteps();
+        });
         Receive<Attempted>(OnAttempted);
     }
 
@@ -44,14 +50,14 @@ internal sealed class ReviveActor : WorkQueueActor
 
     protected override void StartSteps()
     {
-        if (_isAttempting || _listing is null || Queue.StartDue(Now) is not { IsEmpty: false } ids)
+        if (_isAttempting || _listing is null || _required is null || Queue.StartDue(Now) is not [_, ..] ids)
         {
             return;
         }
 
         _isAttempting = true;
         Await(
-            new Revival(_engine, _listing).RunAsync(ids),
+            new Revival(_engine, _listing, _required).RunAsync(ids),
             outcomes => new Attempted(outcomes),
             failure => new Attempted([.. ids.Select(id => Failed(id, failure))]));
 
@@ -66,9 +72,10 @@ internal sealed class ReviveActor : WorkQueueActor
         }
 
         // Only an inspection shows whether a container outside the mesh depends on one in it.
-        ImmutableArray<EngineContainer> concerned = listing.MeshContainers.Any() ? listing.Containers : [];
+        ImmutableArray<EngineContainer> concerned = listing.Ours.Any() ? listing.Containers : [];
         _listing = listing;
-        _stopped = [.. concerned.Where(one => one is { Running: false, IsNewOrRemoved: false }).Select(one => one.Id)];
+        IEnumerable<EngineContainer> stopped = concerned.Where(one => one is { Running: false, IsNewOrRemoved: false });
+        _stopped = new(stopped.Select(one => one.Id), StringComparer.Ordinal);
         _leftStopped.IntersectWith(_stopped);
         foreach (string id in _stopped.Except(_leftStopped).Where(id => Queue.Failures(id) == 0))
         {
@@ -103,9 +110,9 @@ internal sealed class ReviveActor : WorkQueueActor
     {
         (string id, RevivalState state, string error) = outcome;
         string name = _listing!.Containers.FirstOrDefault(one => one.Id == id)?.Name ?? EndpointRecord.ShortId(id);
-        if (state is RevivalState.Refused or RevivalState.NotInspected)
+        if (state is RevivalState.Refused or RevivalState.NotReady)
         {
-            // A starting container cannot be inspected, so report that only if it persists.
+            // A container is usually not ready for only a moment.
             int failures = Queue.Failed(id, Now);
             if (state == RevivalState.Refused || failures >= QuietFailures)
             {

@@ -1,0 +1,71 @@
+namespace MeshNet.Lab.Tests;
+
+/// <summary>Docker 29 drops a container's network at a failed start. These tests expect the same of every engine.</summary>
+public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
+{
+    private static readonly string[] Database =
+    [
+        "run", "-d", "--name", "db", "--network", "demo", "--network-alias", "sql", "--ip", "10.73.0.9",
+        "--mac-address", "02:00:00:00:00:09", "-p", "8000:80", "--stop-timeout", "0", "lab", "httpd", "-f",
+    ];
+
+    [Theory]
+    [InlineData("false")]
+    [InlineData("true")]
+    public async Task A_container_keeps_its_network_when_its_name_or_its_port_is_taken(string singleInterface)
+    {
+        await CreateNetworkEverywhere("demo", "--subnet", "10.73.0.0/24", "-o", $"single-interface={singleInterface}");
+        await Node1.RunIdle("db", "--network", "demo");
+        await Node2.RunIdle("holder", "-p", "8000:80");
+        await Knows("db ");
+        (await Node2.Docker(Database)).Complains("already exists");
+
+        _ = (await Node1.Docker("rename", "db", "client")).Output;
+        await Knows("client");
+        (await Node2.Docker("start", "db")).Complains("8000");
+
+        _ = (await Node2.Docker("rm", "-f", "holder")).Output;
+        _ = (await Node2.Docker("start", "db")).Output;
+        await Eventually.Prints(
+            "db has its alias and address",
+            () => Node1.In("client", "ping", "-c1", "-W1", "sql"),
+            text => text.Contains("10.73.0.9", StringComparison.Ordinal));
+        Assert.Equal("02:00:00:00:00:09", (await Node2.In("db", "cat", "/sys/class/net/eth0/address")).Output);
+
+        Task Knows(string name) => Eventually.Prints(
+            $"{name} is known", () => Node2.MeshNet("endpoint", "ls"), all => all.Contains(name, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_port_that_docker_closes_after_a_live_restore_is_reported()
+    {
+        const string Remedy = "docker restart db";
+        await CreateNetworkEverywhere("demo", "--subnet", "10.73.0.0/24", "-o", "single-interface=true");
+        _ = (await Node2.Docker(Database)).Output;
+        _ = (await Node2.Docker("network", "connect", "bridge", "db")).Output;
+        await Node2.SetLiveRestore(true);
+        try
+        {
+            _ = (await Lab.Script("stop", ["2", LabHost.DockerDaemon])).Output;
+            _ = (await Lab.Script("start", ["2", LabHost.DockerDaemon])).Output;
+            _ = (await Node2.Docker("network", "disconnect", "bridge", "db")).Output;
+            await Eventually.Becomes(
+                "the port answers or is reported",
+                async () => (await Visit()).Ok || await IsReported(),
+                isSo => isSo,
+                TimeSpan.FromSeconds(30));
+
+            _ = (await Node2.Exec("sh", "-c", Remedy)).Output;
+            await Eventually.Prints("the port answers", Visit, _ => true);
+            Assert.False(await IsReported());
+        }
+        finally
+        {
+            await Node2.SetLiveRestore(false);
+        }
+
+        Task<CommandResult> Visit() => Lab.Outside("curl", "-s", "-m", "1", $"{Node2.Address}:8000");
+
+        async Task<bool> IsReported() => (await Node2.Status()).Contains(Remedy, StringComparison.Ordinal);
+    }
+}
