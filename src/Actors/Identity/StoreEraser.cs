@@ -12,7 +12,7 @@ public static class StoreEraser
         NodeIdentityStore.Bucket, "peers", "node", Buckets.Log, Buckets.Replica, Buckets.Watermark, Buckets.Binding,
         Buckets.Pool, Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine,
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
-        Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks,
+        Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
     ];
 
     /// <param name="deleteFiles">Deletes the state beside the store, before a full disk can fail the scrub.</param>

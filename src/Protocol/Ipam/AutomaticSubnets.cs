@@ -25,6 +25,9 @@ internal sealed class AutomaticSubnets(MeshContext context, Func<Block, SubnetOb
     /// <summary>The search for the next subnet continues after this one, unless it is already further on.</summary>
     public void ResumeAfter(Block subnet) => _cursor = Math.Max(_cursor, subnet.Last + 1);
 
+    public bool MayChoose(Block subnet) =>
+        Whole.Contains(subnet) || (Whole == MeshSettings.DefaultPool && s_fallbacks.Any(pool => pool.Contains(subnet)));
+
     public void Obtain(byte prefix, Action<Block?, string> done)
     {
         // Asks about one address, because the whole pool overlaps every network in it.

@@ -29,13 +29,16 @@ public sealed class Ipv6Subnets(MeshContext context)
     public NetworkTraits TakeTraits(Ipv6Subnet? subnet) =>
         _automatic.RemoveAll(one => one == subnet) > 0 ? NetworkTraits.AnyIpv6Subnet : NetworkTraits.None;
 
+    /// <summary>Whether Docker has this automatic subnet for a network that it is still creating.</summary>
+    public bool IsGranted(Ipv6Subnet subnet) => _automatic.Contains(subnet);
+
     /// <summary>IpamDriver.RequestPool for IPv6. The subnet is passed again when the network is bound.</summary>
     /// <param name="likely">The subnet of the network that is probably being created again.</param>
     public void Request(long request, RequestPool asked, Ipv6Subnet? likely)
     {
-        if (asked.Pool.Length == 0 && likely is { PrefixLength: AutomaticPrefix } former)
+        if (asked.Pool.Length == 0)
         {
-            context.Outbox.Reply(request, new Ipv6PoolGranted(NoteAutomatic(former)));
+            context.Outbox.Reply(request, new Ipv6PoolGranted(ChooseAutomatic(likely)));
         }
         else if (Choose(asked.Pool, out Ipv6Subnet subnet) is { } reason)
         {
@@ -46,6 +49,9 @@ public sealed class Ipv6Subnets(MeshContext context)
             context.Outbox.Reply(request, new Ipv6PoolGranted(subnet));
         }
     }
+
+    public Ipv6Subnet ChooseAutomatic(Ipv6Subnet? preferred) =>
+        NoteAutomatic(preferred is { PrefixLength: AutomaticPrefix } subnet ? subnet : Draw(AutomaticPrefix));
 
     /// <summary>Finds the IPv6 subnet of a network that is being made.</summary>
     /// <param name="wanted">CIDR notation, or empty for a new one; null: the network carries only IPv4.</param>

@@ -17,6 +17,8 @@ public sealed class PoolService(
     /// <summary>Docker's requests that wait for another host to grant an automatic subnet.</summary>
     private int _obtaining;
 
+    public FormerSubnets Former { get; } = new(context, subnets, ipv6);
+
     public void Load(ProvisionalPool pool)
     {
         _pools[pool.Id] = (pool, context.Now);
@@ -51,7 +53,7 @@ public sealed class PoolService(
         {
             NetworkView? likely = withheld.Missing.FirstOrDefault(
                 one => !one.Record.HasIpv4 || FindBySubnet(one.Record.Subnet) is not null);
-            ipv6.Request(request, asked, likely?.Record.Ipv6);
+            ipv6.Request(request, asked, likely?.Record.Ipv6 ?? FormerIpv6());
             return;
         }
 
@@ -88,9 +90,9 @@ public sealed class PoolService(
             return;
         }
 
-        byte? size = asked.Pool.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(asked.Pool);
+        byte? size = SizeOf(asked.Pool);
         _obtaining++;
-        Make(LikelySubnet(size) ?? asked.Pool, Made, isUnnamed: true);
+        Make(LikelySubnet(size) ?? Former.Guess(size, Unpublished)?.ToString() ?? asked.Pool, Made, isUnnamed: true);
 
         void Made(ProvisionalPool? pool, string reason)
         {
@@ -127,6 +129,24 @@ public sealed class PoolService(
         where network.Record.FromPool || network.Record.Traits.HasFlag(NetworkTraits.AnySubnet)
         where (subnets.Error(subnet) ?? subnets.Overlap(subnet, withheld)) is null
         select subnet.ToString()).FirstOrDefault();
+
+    /// <summary>The subnet to ask for: in place of an automatic one, the name's former one if that is free.</summary>
+    public string PreferFormer(string name, string wanted) =>
+        Former.Of(name, SizeOf(wanted)) is { } subnet && Former.IsOwn(subnet) && !Unpublished.Any(subnet.Overlaps)
+            ? subnet.ToString()
+            : wanted;
+
+    /// <returns>Null for a fixed subnet.</returns>
+    private byte? SizeOf(string wanted) =>
+        wanted.Length == 0 ? context.Settings.AutomaticPrefix : Subnets.SizeAlone(wanted);
+
+    /// <summary>Docker asks for IPv4 first, so only an IPv6-only network has no pool yet.</summary>
+    private Ipv6Subnet? FormerIpv6() =>
+        Former.GuessIpv6(ipv4 => _pools.Count == 0 ? ipv4.Start == 0 : FindBySubnet(ipv4) is not null) is { } subnet
+        && !ipv6.IsGranted(subnet)
+        && bindings.Drafts.All(binding => binding.Draft!.Ipv6 != subnet)
+            ? subnet
+            : null;
 
     /// <summary>Parses <c>--ip-range</c>: the part of a subnet that dynamic addresses come from.</summary>
     /// <param name="text">CIDR notation, or empty for all of it.</param>

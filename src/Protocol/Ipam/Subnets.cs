@@ -61,6 +61,9 @@ public sealed class Subnets(MeshContext context)
     /// <summary>The same for all subnets of a network.</summary>
     public string? Error(NetworkSubnets subnets) => subnets.All.Select(Error).FirstOrDefault(error => error is not null);
 
+    /// <summary>Whether a subnet could be chosen automatically now, if this host owned it.</summary>
+    public bool IsAvailable(Block subnet) => Automatic.MayChoose(subnet) && Obstacle(subnet) is null;
+
     /// <summary>Publishes the subnets of this host's routes and of its engine's other networks.</summary>
     public void Describe(long request, DescribeHostSubnets asked)
     {
@@ -79,7 +82,7 @@ public sealed class Subnets(MeshContext context)
     /// <summary>Marks stored subnets as used in the automatic pool.</summary>
     public void Load(NetworkSubnets subnets)
     {
-        foreach (Block subnet in subnets.All.Where(context.Settings.AutomaticPool.Contains))
+        foreach (Block subnet in subnets.All.Where(Automatic.MayChoose))
         {
             Pool.Use(subnet);
         }

@@ -21,6 +21,9 @@ public static class Buckets
     /// <summary>Mesh networks that this host is creating in its engine (R15).</summary>
     public const string Mirror = "mirror";
 
+    /// <summary>A removed network's name → its automatic subnets.</summary>
+    public const string FormerSubnet = "former-subnet";
+
     /// <summary>Space, unit → its state (R4).</summary>
     public const string Address = "address";
 

@@ -53,6 +53,7 @@ internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
         Buckets.Watermark => (LogRows.Owner(key), LogRows.ReadWatermark(value)),
         Buckets.Binding => NetworkBinding.Decode("", value),
         Buckets.Pool => ProvisionalPool.Decode(new WireReader(key).Network(), value),
+        Buckets.FormerSubnet => FormerSubnet.Decode(value),
         Buckets.Mirror => new WireReader(key).Network(),
         Buckets.Address => (AddressRows.ReadKey(key), AddressRows.ReadValue(value)),
         Buckets.Endpoint => OwnEndpoint.Decode(new WireReader(key).Endpoint(), value),

@@ -105,6 +105,11 @@ public static class MeshLoader
             pools.Load(ProvisionalPool.Decode(reader.Network(), value));
         }
 
+        foreach ((byte[] key, byte[] value) in read(Buckets.FormerSubnet))
+        {
+            pools.Former.Load(key, value);
+        }
+
         foreach ((byte[] key, _) in read(Buckets.Mirror))
         {
             WireReader reader = new(key);

@@ -47,6 +47,7 @@ public sealed class ClosingService(MeshContext context, NetworkService networks,
     {
         if (!context.Table.DrainedAt(network.Id).Contains(context.Self))
         {
+            networks.FormerSubnets.NoteRemoval(network);
             exposures.Drain(network.Id);
             bool drained = !endpoints.HasAny(network.Id) && !networks.IsBound(network.Id);
             context.Journal.Put(RecordKey.NetworkClosing(network.Id), new NetworkClosing(drained).Encode());

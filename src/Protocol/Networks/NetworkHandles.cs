@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Ipam;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
@@ -6,13 +8,17 @@ namespace MeshNet.Protocol.Networks;
 /// and a container needs it, it is published as a new network. One with another definition waits as a draft.
 /// </summary>
 public sealed class NetworkHandles(
-    MeshContext context, NetworkBindings bindings, NetworkDrafts drafts, ExpectedMirrors mirrors, OwnUses uses)
+    MeshContext context, NetworkBindings bindings, NetworkDrafts drafts, ExpectedMirrors mirrors, OwnUses uses,
+    FormerSubnets formerSubnets)
 {
     /// <summary>Engine networks that the daemon is removing.</summary>
     private readonly SortedSet<string> _retired = new(StringComparer.Ordinal);
 
     /// <summary>Engine networks that are waiting for a VNI or a subnet (null), or why they got none.</summary>
     private readonly SortedDictionary<string, string?> _renewals = new(StringComparer.Ordinal);
+
+    /// <summary>Engine networks for which another host has been asked for their former subnet.</summary>
+    private readonly SortedSet<string> _asked = new(StringComparer.Ordinal);
 
     /// <summary>Networks that a user of this host has removed, which no later start here brings back.</summary>
     private readonly SortedSet<NetworkId> _removedHere = [];
@@ -115,6 +121,7 @@ public sealed class NetworkHandles(
     {
         _retired.Remove(binding.EngineNetworkId);
         _renewals.Remove(binding.EngineNetworkId);
+        _asked.Remove(binding.EngineNetworkId);
         bindings.Remove(binding);
         if (binding.Draft is { } draft)
         {
@@ -172,9 +179,14 @@ public sealed class NetworkHandles(
 
     private void Publish(NetworkBinding binding, NetworkRecord definition)
     {
+        if (binding.Draft is not null && NetworkDifferences.IsOfCompose(definition) && TryRestore(binding, definition))
+        {
+            return;
+        }
+
         if (binding.Draft is null || drafts.Overlap(definition) is not null)
         {
-            Renew(binding, definition);
+            Renew(binding, definition, definition);
             return;
         }
 
@@ -187,11 +199,44 @@ public sealed class NetworkHandles(
         }
     }
 
-    private void Renew(NetworkBinding binding, NetworkRecord definition)
+    /// <summary>Moves a draft to its name's former subnets, after asking their owner if that is another host.</summary>
+    /// <returns>False if it keeps those that it has.</returns>
+    private bool TryRestore(NetworkBinding binding, NetworkRecord definition)
+    {
+        string engineId = binding.EngineNetworkId;
+        NetworkRecord restored = formerSubnets.Restore(definition);
+        if (restored.Subnets == definition.Subnets)
+        {
+            return false;
+        }
+
+        if (restored.Subnet == definition.Subnet || formerSubnets.IsOwn(restored.Subnet))
+        {
+            Renew(binding, definition, restored);
+            return true;
+        }
+
+        if (!_asked.Add(engineId))
+        {
+            return false;
+        }
+
+        _renewals[engineId] = null;
+        context.Requester.Acquire(SpaceId.AutomaticPool, restored.Subnet, restored.Subnet.PrefixLength, context.Now, _ =>
+        {
+            // The next Advance follows the draft again: the owner's answer may bring a network of its name.
+            _renewals.Remove(engineId);
+            _followed = default;
+        });
+        return _renewals.ContainsKey(engineId);
+    }
+
+    /// <param name="definition">As Docker shows it.</param>
+    private void Renew(NetworkBinding binding, NetworkRecord definition, NetworkRecord wanted)
     {
         string engineId = binding.EngineNetworkId;
         _renewals[engineId] = null;
-        drafts.Redraft(definition, Drafted, Failed);
+        drafts.Redraft(wanted, Drafted, Failed);
 
         void Drafted(NetworkId id, NetworkRecord record)
         {

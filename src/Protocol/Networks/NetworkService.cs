@@ -15,7 +15,9 @@ public sealed class NetworkService(
     private readonly NetworkBindings _bindings = bindings;
     private readonly LostNetworks _lost = new();
 
-    public NetworkHandles Handles => field ??= new(context, _bindings, _drafts, mirrors, Uses);
+    public NetworkHandles Handles => field ??= new(context, _bindings, _drafts, mirrors, Uses, pools.Former);
+
+    public FormerSubnets FormerSubnets => pools.Former;
 
     public OwnUses Uses { get; } = new(context);
 
@@ -224,9 +226,14 @@ public sealed class NetworkService(
             return;
         }
 
+        if (asked.Ipv6 == "" || asked is { Ipv6: null, LeavesOutIpv4: true })
+        {
+            asked = asked with { Ipv6 = ipv6.ChooseAutomatic(pools.Former.Ipv6Of(asked.Name)).ToString() };
+        }
+
         if (asked.LeavesOutIpv4)
         {
-            string? refusal = ipv6.FindIpv6Only(asked.Ipv6 ?? "", gateway: null, out Ipv6Subnet subnet, out uint gateway);
+            string? refusal = ipv6.FindIpv6Only(asked.Ipv6!, gateway: null, out Ipv6Subnet subnet, out uint gateway);
             CreateIn(refusal is null ? pools.Found(subnet.Offsets, gateway) : null, refusal ?? "", request, asked with { Ipv6 = subnet.ToString() });
         }
         else
@@ -239,6 +246,7 @@ public sealed class NetworkService(
                 return;
             }
 
+            wanted = wanted is [string only] ? [pools.PreferFormer(asked.Name, only)] : wanted;
             pools.MakeAll(wanted, range, (pool, refusal) => CreateIn(pool, refusal, request, asked));
         }
     }
@@ -263,6 +271,7 @@ public sealed class NetworkService(
         Draft(request, pool, asked.Internal, asked.Options, asked.Auxiliary, draft =>
         {
             NetworkTraits traits = asked.Subnet.Length > 0 ? NetworkTraits.GatewayLeftOut : NetworkTraits.None;
+            traits |= ipv6.TakeTraits(ipv6Subnet);
             _drafts.Publish(pool.Id, draft with { Name = asked.Name, Labels = asked.Labels, Traits = traits | draft.Traits, Ipv6 = ipv6Subnet });
             context.Outbox.Reply(request, new NetworkBound(pool.Id));
         });

@@ -10,7 +10,7 @@ public sealed class Networks_end
     }
 
     [Fact]
-    public void Numbers_and_subnets_of_networks_that_have_ended_are_used_last()
+    public void Numbers_of_networks_that_have_ended_are_used_last_and_their_subnets_first()
     {
         StateMachineCluster cluster = new(1);
         List<uint> vnis = [];
@@ -26,7 +26,7 @@ public sealed class Networks_end
         }
 
         Assert.Equal(Enumerable.Range(0, 5).Select(i => new MeshSettings().VniStart + (uint)i), vnis);
-        Assert.Equal(5, subnets.Distinct().Count());
+        Assert.Single(subnets.Distinct());
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class Networks_end
         NetworkRecord next = Make(cluster, "next");
 
         Assert.Equal(last.Vni + 1, next.Vni);
-        Assert.Equal(last.Subnet.Last + 1, next.Subnet.Start);
+        Assert.Equal(last.Subnet.Last + 1, Make(cluster, "new").Subnet.Start);
     }
 
     [Fact]
