@@ -99,9 +99,12 @@ internal sealed class NameServer : INameServer
         try
         {
             server._datagrams.Begin(shared.Loop);
+
+            // After an earlier daemon has edited resolv.conf, any other content is the container's choice.
+            bool isInherited = server.OwnResolverFile is not null && server._rules.AreInstalled();
             server._rules.Install();
             installed = true;
-            if (server.OwnResolverFile is { } own)
+            if (!isInherited && server.OwnResolverFile is { } own)
             {
                 ContainerResolverFile.Redirect(own);
             }

@@ -93,6 +93,9 @@ public sealed record EngineContainerDetails(
     /// <summary>The names of its environment variables. Their values may be secrets, and are not kept.</summary>
     public ImmutableArray<string> VariableNames { get; init; } = [];
 
+    /// <summary><c>--sysctl</c> turns IPv6 off on all of its interfaces.</summary>
+    public bool IsIpv6Off { get; init; }
+
     /// <summary>What <c>--dns</c> asked for.</summary>
     public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }

@@ -69,7 +69,7 @@ internal sealed class JoinRequestActor(
             [created.Endpoint],
             new(join.SandboxPath, EngineResolver: true, ResolverFile: null),
             _container.Labels,
-            _options.OwnGateway || NatEndpoint.Of(view, created) is not null),
+            _options.OwnGateway || NatEndpoint.Of(view, created, join.IsIpv6Off) is not null),
         then);
 
     /// <summary>
@@ -121,7 +121,7 @@ internal sealed class JoinRequestActor(
         Ask<LinkReady>(
             mesh.Driver, new PrepareLink(created.Network, new(created.Endpoint, created.Address, created.Mac)), prepared =>
             {
-                IPAddress? gateway = _options.HasIpv6Egress ? null : prepared.Ipv6Gateway;
+                IPAddress? gateway = _options.HasIpv6Egress || join.IsIpv6Off ? null : prepared.Ipv6Gateway;
                 if (prepared.HasNatGateway)
                 {
                     Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ConnectGateway(view, created, prepared));

@@ -7,7 +7,11 @@ namespace MeshNet.Actors.Plugin;
 /// <param name="SandboxPath">The file that is, or will be, the container's network namespace.</param>
 /// <param name="Ports">The <c>-p</c> bindings; used only if MeshNet provides egress.</param>
 public sealed record JoinSandbox(
-    string EngineNetworkId, EndpointId Endpoint, string EngineEndpointId, string SandboxPath, ImmutableArray<PublishedPort> Ports);
+    string EngineNetworkId, EndpointId Endpoint, string EngineEndpointId, string SandboxPath, ImmutableArray<PublishedPort> Ports)
+{
+    /// <summary>The network has IPv6, but the container has turned it off.</summary>
+    public bool IsIpv6Off { get; init; }
+}
 
 /// <param name="InterfaceName">The link that Docker is to move into the sandbox.</param>
 /// <param name="OwnGateway">MeshNet provides egress, so Docker must not.</param>

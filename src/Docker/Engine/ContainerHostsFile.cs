@@ -36,7 +36,12 @@ internal static partial class ContainerHostsFile
         file.Position = file.Length - bytes.Length;
         file.ReadExactly(bytes);
         string text = $"\n{Encoding.UTF8.GetString(bytes)}";
-        if (!text.Contains($"\n{line}", StringComparison.Ordinal))
+
+        // An address that the container or --add-host has given the hostname stays its only one.
+        bool isTaken = text.Split('\n')
+            .Select(other => other.Split('#')[0].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+            .Any(words => words.Skip(1).Contains(entry.Hostname) && words[0] != entry.Address);
+        if (!isTaken && !text.Contains($"\n{line}", StringComparison.Ordinal))
         {
             file.Position -= text.EndsWith($"\n{plain}", StringComparison.Ordinal) ? Encoding.UTF8.GetByteCount(plain) : 0;
             file.Write(Encoding.UTF8.GetBytes(text.EndsWith('\n') ? line : $"\n{line}"));

@@ -102,6 +102,7 @@ internal static class EngineRecords
             Hostname = details.Config?.Hostname ?? "",
             Domainname = details.Config?.Domainname ?? "",
             VariableNames = [.. Present(details.Config?.Env).Select(variable => variable.Split('=')[0])],
+            IsIpv6Off = details.HostConfig?.Sysctls?.Contains(new("net.ipv6.conf.all.disable_ipv6", "1")) == true,
             DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],
         };
     }

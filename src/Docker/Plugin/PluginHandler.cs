@@ -1,8 +1,9 @@
+using System.Collections.Concurrent;
 using MeshNet.Actors.Plugin;
 
 namespace MeshNet.Docker.Plugin;
 
-/// <summary>Docker's network driver: validates each call and passes it to the plugin actor. Stateless, so retries are harmless.</summary>
+/// <summary>Docker's network driver: validates each call and passes it to the plugin actor. Retries are harmless.</summary>
 /// <param name="calls">Sends requests to the plugin actor.</param>
 /// <param name="findForeign">Finds the machine outside of Docker that has an address.</param>
 public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findForeign) : IPluginHandler
@@ -18,6 +19,12 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
 
     /// <summary>All global and unique local addresses. A default route would keep Docker from adding one for its own networks.</summary>
     private static readonly ImmutableArray<string> s_outside = ["2000::/3", "fc00::/7"];
+
+    /// <summary>
+    /// The endpoints on dual-stack networks for which Docker has asked for no IPv6 address, as their containers have
+    /// IPv6 turned off. An address from us would turn it on, and an IPv6 route would fail the start.
+    /// </summary>
+    private readonly ConcurrentDictionary<EndpointId, bool> _withoutIpv6 = new();
 
     /// <summary>Succeeds even outside a mesh: dockerd asks once, and a failure would last until dockerd is restarted.</summary>
     public Task<NetworkCapabilities> GetNetworkCapabilitiesAsync(CancellationToken cancellationToken) =>
@@ -103,13 +110,17 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
             Ports = [.. EndpointOptions.From(request.Options).PortMap.Select(Published)],
         };
         EndpointBound created = await calls.AskAsync<EndpointBound>(bind, cancellationToken);
+        if (ipv6 is null && created.Ipv6.Length > 0)
+        {
+            _withoutIpv6[created.Endpoint] = true;
+        }
+
         // Docker treats it as an error if the response repeats a value from the request.
         return new()
         {
             Interface = new()
             {
                 MacAddress = mac is null ? created.Mac.ToString() : null,
-                AddressIPv6 = ipv6 is null && created.Ipv6.Length > 0 ? created.Ipv6 : null,
             },
         };
     }
@@ -117,6 +128,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     public async Task DeleteEndpointAsync(EndpointReference request, CancellationToken cancellationToken)
     {
         EndpointId endpoint = Endpoint(request.EndpointId);
+        _withoutIpv6.TryRemove(endpoint, out _);
         // After a failed join Docker deletes without leaving first.
         await calls.AskAsync<Acknowledged>(new LeaveSandbox(request.NetworkId, endpoint), cancellationToken);
         await calls.AskAsync<Acknowledged>(new DeleteEndpoint(endpoint), cancellationToken);
@@ -130,7 +142,10 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
         IReadOnlyList<PortMapping> ports = EndpointOptions.From(request.Options).PortMap;
         SandboxJoined joined = await calls.AskAsync<SandboxJoined>(
             new JoinSandbox(
-                request.NetworkId, Endpoint(request.EndpointId), request.EndpointId, request.SandboxKey, [.. ports.Select(Published)]),
+                request.NetworkId, Endpoint(request.EndpointId), request.EndpointId, request.SandboxKey, [.. ports.Select(Published)])
+            {
+                IsIpv6Off = _withoutIpv6.ContainsKey(Endpoint(request.EndpointId)),
+            },
             cancellationToken);
         // Also for internal networks: Docker itself gives those no egress.
         return new()

@@ -58,21 +58,28 @@ public sealed class OverlayKernel(OverlayHost host, OverlaySettings settings, Ac
 
     public KernelResult AttachLink(OverlayPlan plan, OverlayLink link, int processId) => MakeLink(plan, link, network =>
     {
-        if (plan.Ipv6 is null)
+        using ContainerSide container = ContainerSide.Open(processId);
+        string name = container.InterfaceFor(link.Mac);
+        if (network.HasLink(link.Name) && container.HasAddress(name))
         {
-            Attach();
-        }
-        else
-        {
-            _ = Ipv6Enabler.Run(processId, Attach, reason => warn(
-                DriverProblems.Ipv6Lost.Raise(
-                    plan.Name, (container: $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name}", what: "IPv6", reason))));
+            // A restarted daemon attaches again, and must not undo what the container has changed since.
+            return;
         }
 
-        void Attach()
+        if (plan.Ipv6 is null)
         {
-            using ContainerSide container = ContainerSide.Open(processId);
-            network.CreateContainerLink(link, container.Namespace, container.InterfaceFor(link.Mac));
+            Attach(hasIpv6: false);
+            return;
+        }
+
+        string who = $"the container with the address {plan.AddressOf(link.Address)} on network {plan.Name}";
+        Ipv6Enabler.Configure(
+            processId, name, Attach, reason => warn(DriverProblems.Ipv6Lost.Raise(plan.Name, (who, "IPv6", reason))));
+
+        void Attach(bool hasIpv6)
+        {
+            using NetworkNamespace inside = NetworkNamespace.OpenOfProcess(processId);
+            network.CreateContainerLink(link, inside, name, hasIpv6);
         }
     });
 

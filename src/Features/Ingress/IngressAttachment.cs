@@ -36,7 +36,10 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
 
         ContainerEntry? ipv6 = backend.MtuMax >= Ipv6Subnets.MtuMin ? _entries.Find(TransitAddresses.V6) : null;
         ContainerEntry[] entries = ipv6 is null ? [ipv4] : [ipv4, ipv6];
-        bool isGuarded = _replies.Ensure(entries, backend.MtuMax);
+        bool isGuarded = _replies.Ensure(
+            entries,
+            backend.MtuMax,
+            mayLoosen: () => !RuntimeSpec.Of(backend.ProcessId).TurnsOn("ipv4", ipv4.Interface.Name, "rp_filter"));
         IEnumerable<IngressVeth> veths = entries.Select(entry => entry.Veth).OfType<IngressVeth>();
         IEnumerable<IngressFinding?> findings =
             backend.Ports.Select(port => CheckListener(port, ipv4.Own.Address) ?? CheckPath(port, ipv4));
@@ -78,6 +81,11 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
     /// <summary>A firewall may admit only some clients on purpose, so a lost probe does not prove a fault.</summary>
     private IngressFinding? CheckPath(IngressPort port, ContainerEntry entry)
     {
+        if (_replies.FiltersRequests(entry))
+        {
+            return Unverified(port, "has rp_filter=1, which drops clients that it routes elsewhere: set it to 2");
+        }
+
         if (_replies.MayBeDiverted(entry))
         {
             return Unverified(port, "routes replies to the internet elsewhere, perhaps into a VPN");

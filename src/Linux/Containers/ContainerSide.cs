@@ -49,6 +49,10 @@ public sealed class ContainerSide : IDisposable
         throw new IOException($"{Namespace.Description} has {InterfacesMax} interfaces already");
     }
 
+    /// <summary>Whether the interface exists, and has an address that the kernel has not made by itself.</summary>
+    public bool HasAddress(string name) => Netlink.Links.Find(name) is { } link
+        && Netlink.Addresses.List().Any(own => own.LinkIndex == link.Index && !own.Address.IsIPv6LinkLocal);
+
     public void Dispose()
     {
         Netlink.Dispose();

@@ -6,8 +6,8 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Containers;
 
 /// <summary>
-/// Keeps IPv6 enabled in a starting container. Docker disables it on every interface of a sandbox that has no Docker network with IPv6, and a container that
-/// joins by label gets its interface before Docker does that.
+/// Decides whether an interface that MeshNet adds to a container gets IPv6. Docker before 26 disables IPv6 in every
+/// sandbox, before or after that interface exists. That is undone, but never the container's own setting.
 /// </summary>
 public sealed class Ipv6Enabler : IDisposable
 {
@@ -25,6 +25,28 @@ public sealed class Ipv6Enabler : IDisposable
         _container = container;
         _refused = refused;
         _monitor = NetworkMonitor.Open(container.Namespace, watchAddresses: true);
+    }
+
+    /// <param name="attach">Configures the interface, with IPv6 or without. It may be called again later.</param>
+    /// <param name="refused">Called with the reason if that second call fails, from any thread.</param>
+    /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    public static void Configure(int processId, string link, Action<bool> attach, Action<string> refused)
+    {
+        RuntimeSpec spec = RuntimeSpec.Of(processId);
+        if (spec.TurnsOn("ipv6", link, "disable_ipv6"))
+        {
+            attach(false);
+        }
+        else if (spec.MayEngineDisableIpv6)
+        {
+            _ = Run(processId, () => attach(true), refused);
+        }
+        else
+        {
+            // Docker judges by the loopback too.
+            using NetworkNamespace inside = NetworkNamespace.OpenOfProcess(processId);
+            attach(Sysctl.Read(inside, "ipv6/conf/lo/disable_ipv6") != "1");
+        }
     }
 
     /// <summary>Attaches a container, and attaches it again once Docker has disabled IPv6.</summary>

@@ -92,6 +92,9 @@ public sealed class SandboxRules : IDisposable
             NftablesRunner.Replace($"ip {Table}", _rules(fallbacks, rewritesReplies), _sandbox);
     }
 
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public bool AreInstalled() => NftablesTable.Names(_sandbox).Contains($"ip {Table}");
+
     public void Remove() => NftablesTable.Delete($"ip {Table}", _sandbox);
 
     /// <summary>Fails open to the other resolvers now, as if the last heartbeat had expired.</summary>

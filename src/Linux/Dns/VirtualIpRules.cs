@@ -126,6 +126,13 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     /// </summary>
     private void KeepHalfClosedConnections()
     {
+        const string KernelDefault = "60";
+        if (Sysctl.Read(sandbox, $"{TcpTimeouts}close_wait") is not (null or KernelDefault))
+        {
+            // It has been raised already, or the container has chosen its own value.
+            return;
+        }
+
         string established = Sysctl.Read(sandbox, $"{TcpTimeouts}established")
             ?? throw new IOException("the kernel has no conntrack timeouts for TCP");
         using RoutingNetlink netlink = RoutingNetlink.Open(sandbox);

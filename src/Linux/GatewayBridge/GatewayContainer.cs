@@ -6,7 +6,7 @@ using MeshNet.Linux.Routes;
 
 namespace MeshNet.Linux.GatewayBridge;
 
-/// <summary>Connects one container to the gateway bridge: adds its veth, address and default route if they are missing.</summary>
+/// <summary>Connects one container to the gateway bridge: gives it a veth, addresses and default routes.</summary>
 public static class GatewayContainer
 {
     /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
@@ -17,48 +17,59 @@ public static class GatewayContainer
         GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
     {
         MacAddress mac = GatewayDevices.MacOf(lease.Address);
-        (Link inside, bool isNew) = devices.EnsureVeth(
+        Link inside = devices.EnsureVeth(
             lease, bridge, port, container.Netlink, () => container.InterfaceFor(mac, lease.FirstInterface), result);
-        EnsureAddress(container, plan, lease, inside, result);
+        GivenGateways given = devices.GivenTo(lease);
+        given.Once(Ipv4.ToAddress(plan.Gateway), () => EnsureAddress(container, plan, lease, inside, result));
         if (plan.HasIpv6(lease))
         {
-            EnsureIpv6(devices, plan, lease, inside.Name, isNew, result);
+            given.Once(plan.Ipv6Gateway!, () => EnsureIpv6(devices, plan, lease, inside.Name));
         }
     }
 
-    /// <param name="isNew">The container may still be starting, so Docker may yet disable IPv6 in it.</param>
-    private static void EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string interfaceName, bool isNew, KernelResult result)
+    /// <returns>False while another network has the default route.</returns>
+    private static bool EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string link)
     {
-        if (isNew)
+        using ContainerSide container = ContainerSide.Open(lease.ProcessId);
+        if (container.Netlink.Addresses.List().Any(own => own.Address.Equals(plan.Ipv6Of(lease))))
         {
-            _ = Ipv6Enabler.Run(
-                lease.ProcessId,
-                () => ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName),
-                reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(ShortId(lease), (container: $"container {ShortId(lease)}", what: "IPv6 egress", reason))));
+            return ContainerIpv6.Ensure(lease.ProcessId, plan, lease, link);
         }
-        else if (ContainerIpv6.Ensure(lease.ProcessId, plan, lease, interfaceName))
-        {
-            result.Edited($"configured IPv6 egress on {interfaceName}");
-        }
+
+        bool isDone = false;
+        string id = ShortId(lease);
+        Ipv6Enabler.Configure(
+            lease.ProcessId,
+            link,
+            hasIpv6 => isDone = !hasIpv6 || ContainerIpv6.Ensure(lease.ProcessId, plan, lease, link),
+            reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(id, ($"container {id}", "IPv6 egress", reason))));
+        return isDone;
     }
 
     private static string ShortId(GatewayLease lease) => lease.ContainerId[..Math.Min(12, lease.ContainerId.Length)];
 
-    private static void EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, KernelResult result)
+    /// <returns>False while another network has the default route.</returns>
+    private static bool EnsureAddress(ContainerSide container, GatewayPlan plan, GatewayLease lease, Link inside, KernelResult result)
     {
         Route outside = new(new(IPAddress.Any, 0))
         {
             Gateway = Ipv4.ToAddress(plan.Gateway),
             Metric = DefaultRouteMetric,
         };
-        bool hasDefault = container.Netlink.Routes.List().Any(route => route.Destination == outside.Destination);
+        Route[] defaults = [.. container.Netlink.Routes.List().Where(one => one.Destination == outside.Destination)];
         PlannedLink link = new(inside.Name)
         {
             Addresses = [new(Ipv4.ToAddress(lease.Address), plan.Subnet.PrefixLength)],
-            Routes = hasDefault ? [] : [outside],
+            Routes = defaults.Length > 0 ? [] : [outside],
         };
         PlanDiffer.Apply(container.Netlink, result, new() { Links = [link] });
+        return IsSettled(container, defaults, outside);
     }
+
+    /// <summary>Docker removes its default route at a disconnect. One over a tunnel is the container's.</summary>
+    internal static bool IsSettled(ContainerSide container, Route[] defaults, Route ours) =>
+        defaults.Any(route => ours.Gateway!.Equals(route.Gateway))
+        || defaults.All(one => one.LinkIndex is not { } link || container.Netlink.Links.Find(link)?.PeerIndex is null);
 }
 
 /// <summary>Adds the IPv6 address and default route of a container's egress interface, if they are missing.</summary>
@@ -66,20 +77,23 @@ internal static class ContainerIpv6
 {
     /// <param name="name">The name of the container's interface on the gateway bridge.</param>
     /// <exception cref="IOException">The container has exited, or a system call failed.</exception>
+    /// <returns>False while another network has the default route.</returns>
     public static bool Ensure(int processId, GatewayPlan plan, GatewayLease lease, string name)
     {
         using ContainerSide container = ContainerSide.Open(processId);
         Route outside = new(new(IPAddress.IPv6Any, 0)) { Gateway = plan.Ipv6Gateway };
-        bool hasDefault = container.Netlink.Routes.List()
-            .Any(route => route.Destination == outside.Destination && route.Metric != OverlayGateway.LastMetric);
+        Route[] defaults =
+        [
+            .. container.Netlink.Routes.List()
+                .Where(route => route.Destination == outside.Destination && route.Metric != OverlayGateway.LastMetric),
+        ];
         PlannedLink link = new(name)
         {
             Addresses = [new(plan.Ipv6Of(lease), plan.Ipv6!.Value.PrefixLength)],
-            Routes = hasDefault ? [] : [outside],
+            Routes = defaults.Length > 0 ? [] : [outside],
         };
-        KernelResult result = new();
         NamespacePlan wanted = new() { Links = [link], Sysctls = InterfaceIpv6.OnWithLoopback(name) };
-        PlanDiffer.Apply(container.Netlink, result, wanted);
-        return !result.IsUnchanged;
+        PlanDiffer.Apply(container.Netlink, new(), wanted);
+        return GatewayContainer.IsSettled(container, defaults, outside);
     }
 }

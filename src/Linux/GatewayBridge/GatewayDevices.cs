@@ -78,14 +78,14 @@ public sealed class GatewayDevices(GatewayHost host)
     /// <param name="port">Our end of it, if there is one.</param>
     /// <param name="side">The namespace of the other end.</param>
     /// <param name="chooseName">Names the other end of a new veth.</param>
-    public (Link End, bool IsNew) EnsureVeth(
+    public Link EnsureVeth(
         GatewayLease lease, int bridge, Link? port, RoutingNetlink side, Func<string> chooseName, KernelResult result)
     {
         Link? end = port?.PeerIndex is { } peer ? side.Links.Find(peer) : null;
         if (end is not null && end.Mac == MacOf(lease.Address) && end.PeerIndex == port!.Index)
         {
             RepairPort(port, bridge, result);
-            return (end, false);
+            return end;
         }
 
         // An existing port belongs to a previous sandbox of the container.
@@ -97,8 +97,10 @@ public sealed class GatewayDevices(GatewayHost host)
         string name = chooseName();
         CreateVeth(lease, bridge, name, side.Namespace);
         result.Edited($"created {GatewayLinks.NameOf(lease.Endpoint)}");
-        return (side.Links.Get(name), true);
+        return side.Links.Get(name);
     }
+
+    internal GivenGateways GivenTo(GatewayLease lease) => new(Links, lease);
 
     /// <summary>Creates a lease's veth, with the container's end down and without an address.</summary>
     private void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)

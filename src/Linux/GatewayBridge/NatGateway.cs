@@ -47,10 +47,7 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         EnsureNeighbours(overlay, name, outside.Select(one => (one.Gateway, bridgeMac)), result);
         if (!lease.IsOfEndpoint && nat.Ipv4Address is { } inside)
         {
-            using ContainerSide container = ContainerSide.Open(lease.ProcessId);
-            IPNetwork beyond = lease.IsBeside ? plan.Subnet.ToNetwork() : new(IPAddress.Any, 0);
-            Route route = new(beyond) { Gateway = inside.Gateway, Metric = GatewayContainer.DefaultRouteMetric };
-            PlanDiffer.Apply(container.Netlink, result, new() { Routes = [route] });
+            RouteInContainer(lease, inside.Gateway, result);
         }
     }
 
@@ -77,6 +74,28 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         result.Edited(table.Ensure(NatRules.Elements([.. all.Select(one => (one.Inside, one.Outside))])));
         EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Lease.Nat!.Mac)), result);
         ForgetFlows(overlay, ended);
+    }
+
+    private void RouteInContainer(GatewayLease lease, IPAddress gateway, KernelResult result)
+    {
+        if (lease.IsBeside)
+        {
+            Add(plan.Subnet.ToNetwork());
+            return;
+        }
+
+        new GivenGateways(host.Netlink.Links, lease).Once(gateway, () =>
+        {
+            Add(new(IPAddress.Any, 0));
+            return true;
+        });
+
+        void Add(IPNetwork beyond)
+        {
+            using ContainerSide container = ContainerSide.Open(lease.ProcessId);
+            Route route = new(beyond) { Gateway = gateway, Metric = GatewayContainer.DefaultRouteMetric };
+            PlanDiffer.Apply(container.Netlink, result, new() { Routes = [route] });
+        }
     }
 
     private static bool IsOfLease(PolicyRule rule) => rule is { Priority: RulePriority, Source: not null };

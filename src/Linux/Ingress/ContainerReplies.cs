@@ -19,8 +19,9 @@ public sealed class ContainerReplies(RoutingNetlink inside)
 
     /// <param name="entries">That of IPv4 comes first.</param>
     /// <param name="mtuMax">The largest reply that reaches every other host.</param>
+    /// <param name="mayLoosen">Whether a strict <c>rp_filter</c> is only inherited from its host.</param>
     /// <returns>False if the kernel does not let the rules change the replies' TTL.</returns>
-    public bool Ensure(ContainerEntry[] entries, int mtuMax)
+    public bool Ensure(ContainerEntry[] entries, int mtuMax, Func<bool> mayLoosen)
     {
         // The reverse path of a request is the container's ordinary route, which a strict filter must not insist on.
         (string, string) loose = ($"ipv4/conf/{entries[0].Interface.Name}/rp_filter", "2");
@@ -28,7 +29,7 @@ public sealed class ContainerReplies(RoutingNetlink inside)
         {
             Routes = [.. entries.Select(entry => RouteOf(entry, mtuMax))],
             PrunesRoute = route => route.Table == Replies,
-            Sysctls = IsOrdinaryRoute(entries[0]) ? [] : [loose],
+            Sysctls = FiltersRequests(entries[0]) && mayLoosen() ? [loose] : [],
         });
         foreach (LeadingRules rules in entries.Select(entry => new LeadingRules(inside, entry.Family.Family, Replies)))
         {
@@ -50,6 +51,11 @@ public sealed class ContainerReplies(RoutingNetlink inside)
     /// <summary>Whether another program's routing rules may take the replies to clients on the internet.</summary>
     public bool MayBeDiverted(ContainerEntry entry) =>
         !IsOrdinaryRoute(entry) && new LeadingRules(inside, entry.Family.Family, Replies).Earlier().Length > 0;
+
+    /// <summary>Whether <c>rp_filter</c> drops requests from the internet. The higher of two values applies.</summary>
+    public bool FiltersRequests(ContainerEntry entry) => !IsOrdinaryRoute(entry)
+        && new[] { "all", entry.Interface.Name }
+            .Max(link => Sysctl.Read(inside.Namespace, $"ipv4/conf/{link}/rp_filter")) == "1";
 
     public void Remove()
     {

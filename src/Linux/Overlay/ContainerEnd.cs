@@ -10,22 +10,24 @@ internal static class ContainerEnd
     private static readonly IPNetwork s_multicast = new(IPAddress.Parse("224.0.0.0"), 4);
 
     /// <summary>Sets the link up and adds its missing addresses and routes.</summary>
-    public static void Configure(OverlayPlan plan, OverlayLink endpoint, RoutingNetlink inside, string name)
+    public static void Configure(
+        OverlayPlan plan, OverlayLink endpoint, RoutingNetlink inside, string name, bool hasIpv6)
     {
         IEnumerable<IPNetwork> subnets = plan.SubnetsBeside(endpoint.Address).Select(subnet => subnet.ToNetwork());
         IEnumerable<IPNetwork> wanted = plan.Snoops ? subnets.Append(s_multicast) : subnets;
         IEnumerable<IPNetwork> routed = inside.Routes.List().Select(route => route.Destination);
         List<Route> routes = [.. wanted.Except(routed).Select(destination => new Route(destination))];
-        if (plan.Ipv6Gateway is { } gateway)
+        if (hasIpv6 && plan.Ipv6Gateway is { } gateway)
         {
             // This default route is a fallback for a container that has no other.
             routes.Add(new(new(IPAddress.IPv6Any, 0)) { Gateway = gateway, Metric = OverlayGateway.LastMetric });
         }
 
+        IEnumerable<SubnetAddress> addresses = plan.AddressesOf(endpoint.Address).Where(own => hasIpv6 || !own.IsIpv6);
         PlanDiffer.Apply(inside, new(), new()
         {
-            Links = [new(name) { Addresses = [.. plan.AddressesOf(endpoint.Address)], Routes = [.. routes] }],
-            Sysctls = plan.Ipv6 is null ? [] : InterfaceIpv6.OnWithLoopback(name),
+            Links = [new(name) { Addresses = [.. addresses], Routes = [.. routes] }],
+            Sysctls = plan.Ipv6 is null || !hasIpv6 ? [] : InterfaceIpv6.OnWithLoopback(name),
         });
     }
 }

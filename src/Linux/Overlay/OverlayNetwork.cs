@@ -194,7 +194,8 @@ public sealed class OverlayNetwork : IDisposable
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="container">The container's namespace.</param>
     /// <param name="name">The name of the container's end, usually eth0.</param>
-    public void CreateContainerLink(OverlayLink endpoint, NetworkNamespace container, string name)
+    /// <param name="hasIpv6">False for a container that has IPv6 turned off.</param>
+    public void CreateContainerLink(OverlayLink endpoint, NetworkNamespace container, string name, bool hasIpv6 = true)
     {
         using RoutingNetlink inside = RoutingNetlink.Open(container);
         lock (_lock)
@@ -214,7 +215,7 @@ public sealed class OverlayNetwork : IDisposable
             }
         }
 
-        ContainerEnd.Configure(Plan!, endpoint, inside, name);
+        ContainerEnd.Configure(Plan!, endpoint, inside, name, hasIpv6);
     }
 
     /// <summary>

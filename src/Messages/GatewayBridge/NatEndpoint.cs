@@ -12,7 +12,7 @@ public sealed record NatEndpoint(NetworkId Network, MacAddress Mac, ValueArray<N
     public NatAddress? Ipv6Address => Addresses.FirstOrDefault(address => address.Own.IsIpv6);
 
     /// <returns>Null unless the endpoint's network has a gateway that leads outside.</returns>
-    public static NatEndpoint? Of(MeshView view, EndpointBound endpoint)
+    public static NatEndpoint? Of(MeshView view, EndpointBound endpoint, bool isIpv6Off = false)
     {
         if (view.Networks.GetValueOrDefault(endpoint.Network)?.Record is not { HasNatGateway: true } network)
         {
@@ -27,7 +27,7 @@ public sealed record NatEndpoint(NetworkId Network, MacAddress Mac, ValueArray<N
             addresses.Add(new(own, Ipv4.ToAddress(part.Gateway)));
         }
 
-        if (network.Ipv6 is { } ipv6)
+        if (!isIpv6Off && network.Ipv6 is { } ipv6)
         {
             SubnetAddress own = new(network.Ipv6Of(endpoint.Address)!, ipv6.PrefixLength);
             addresses.Add(new(own, network.Ipv6Of(network.Gateway)!));

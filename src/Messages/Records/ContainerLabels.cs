@@ -3,6 +3,9 @@ namespace MeshNet.Messages;
 /// <summary>A container's replicated labels. They stay encoded, because endpoint records are decoded often and only the Docker API reads labels.</summary>
 public readonly struct ContainerLabels : IEquatable<ContainerLabels>
 {
+    /// <summary>A host adds this label for a container with IPv6 turned off, which then has no AAAA record.</summary>
+    public const string Ipv6Off = "meshnet.ipv6-off";
+
     private readonly byte[]? _encoded;
 
     private ContainerLabels(byte[] encoded) => _encoded = encoded;
@@ -23,6 +26,23 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
 
     public ImmutableSortedDictionary<string, string> Decode() =>
         _encoded is null ? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal) : new WireReader(_encoded).Map();
+
+    /// <summary>Decodes nothing, as DNS asks this of every replica.</summary>
+    public bool Has(string asciiKey)
+    {
+        WireReader map = new(_encoded);
+        for (int left = map.AtEnd ? 0 : map.Count(2); left > 0; left--)
+        {
+            if (System.Text.Ascii.Equals(map.Bytes(), asciiKey))
+            {
+                return true;
+            }
+
+            map.Bytes();
+        }
+
+        return false;
+    }
 
     internal void Write(WireWriter writer) => writer.Bytes(_encoded);
 

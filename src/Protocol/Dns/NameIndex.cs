@@ -117,6 +117,9 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     /// <summary>A single container is returned unless it has exited; of several, only the healthiest (libnetwork#2137).</summary>
     public ImmutableArray<uint> Addresses => Answer.Addresses;
 
+    /// <summary>Those of <see cref="Addresses"/> whose containers have not turned IPv6 off.</summary>
+    public ImmutableArray<uint> AddressesWithIpv6 => Answer.WithIpv6;
+
     /// <summary>None of them runs yet.</summary>
     public bool AreJoining => Answer.AreJoining;
 
@@ -181,6 +184,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
             [.. endpoints.Where(endpoint => endpoint.HasAddress && !endpoint.HasExited).GroupBy(RankOf).MinBy(group => group.Key) ?? Enumerable.Empty<EndpointView>()];
         return new(
             [.. best.Select(endpoint => endpoint.Address)],
+            [.. best.Where(one => !one.Record.Labels.Has(ContainerLabels.Ipv6Off)).Select(one => one.Address)],
             AreJoining: best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining),
             AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, 0));
     }
@@ -209,5 +213,6 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
 
     private sealed record Tier(HostLabels Hosts, NamedEndpoints Endpoints);
 
-    private sealed record Found(ImmutableArray<uint> Addresses, bool AreJoining, bool AreHealthy);
+    private sealed record Found(
+        ImmutableArray<uint> Addresses, ImmutableArray<uint> WithIpv6, bool AreJoining, bool AreHealthy);
 }

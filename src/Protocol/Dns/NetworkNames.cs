@@ -83,7 +83,10 @@ public sealed class NetworkNames
         : OfContainers(name);
 
     /// <summary>The AAAA answer. VIPs are IPv4 only, so this returns the containers' own addresses.</summary>
-    public NameAnswer AnswerIpv6(NameText name) => Record.Ipv6 is null ? NameAnswer.NoData : OfContainers(name) with { Ipv6Network = Record };
+    public NameAnswer AnswerIpv6(NameText name) =>
+        Record.Ipv6 is not null && Select(name).AddressesWithIpv6 is { IsEmpty: false } addresses
+            ? OfContainers(name) with { Addresses = addresses, Ipv6Network = Record }
+            : NameAnswer.NoData;
 
     /// <summary>The SRV answer: containers with this name that serve the port.</summary>
     public NameAnswer Serving(NameText name, ServiceName service)

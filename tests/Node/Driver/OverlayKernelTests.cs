@@ -110,31 +110,26 @@ public sealed class OverlayKernelTests : IDisposable
         Assert.DoesNotContain("eth2", sandbox.Inside.Execute("ip", "link"), StringComparison.Ordinal);
     }
 
-    /// <summary>Docker switches IPv6 off in a sandbox of its own making, before or after the container is attached.</summary>
     [PrivilegedTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_container_keeps_its_ipv6_address_when_docker_switches_ipv6_off(bool isBefore)
+    public void A_container_that_switches_ipv6_off_stays_without_it(bool isBefore)
     {
         using Sandbox sandbox = new("cont");
         OverlayPlan both = Plan with { Ipv6 = Ipv6Subnet.TryParse("fd00:1::/64", out Ipv6Subnet ipv6) ? ipv6 : null };
         _kernel.Reconcile(both);
-        string[] switchOff = ["sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1"];
-        if (isBefore)
-        {
-            sandbox.Inside.Execute(switchOff[0], switchOff[1..]);
-        }
-
-        Assert.Empty(_kernel.AttachLink(both, Link, sandbox.ProcessId).Faults);
-        Assert.Contains("fd00:1::2/64", sandbox.Inside.Execute("ip", "address", "show", "eth0"), StringComparison.Ordinal);
         if (!isBefore)
         {
-            sandbox.Inside.Execute(switchOff[0], switchOff[1..]);
+            Assert.Empty(_kernel.AttachLink(both, Link, sandbox.ProcessId).Faults);
+            Assert.Contains("fd00:1::2/64", sandbox.Inside.Execute("ip", "address"), StringComparison.Ordinal);
+            Assert.Equal("0", sandbox.Inside.Execute("sysctl", "-n", "net.ipv6.conf.eth0.accept_ra").Trim());
         }
 
-        Assert.True(Eventually.Holds(() => sandbox.Inside.Execute("ip", "address", "show", "eth0").Contains("fd00:1::2/64", StringComparison.Ordinal)), "no IPv6 address");
-        sandbox.Inside.Execute("ping", "-c", "1", "-W", "2", "fd00:1::2");
-        Assert.Equal("net.ipv6.conf.eth0.accept_ra = 0", sandbox.Inside.Execute("sysctl", "net.ipv6.conf.eth0.accept_ra").Trim());
+        sandbox.Inside.Execute("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1");
+
+        Assert.Empty(_kernel.AttachLink(both, Link, sandbox.ProcessId).Faults);
+        Assert.Empty(sandbox.Inside.Execute("ip", "-6", "address"));
+        Assert.NotEmpty(sandbox.Inside.Execute("ip", "-4", "address", "show", "eth0"));
     }
 
     [PrivilegedFact]

@@ -61,7 +61,6 @@ public sealed class GatewayIpv6Tests
     {
         using GatewayWorld world = new();
         GatewayPlan plan = Stand(world);
-        world.Containers[0].Inside.Execute("ip", "-6", "route", "del", "default");
         world.Host.Execute("nft", "delete", "table", "ip6", "meshnet_gwbridge");
 
         Assert.NotEmpty(world.Kernel.Reconcile(plan).Edits);
@@ -71,6 +70,22 @@ public sealed class GatewayIpv6Tests
         Assert.Empty(world.Kernel.Remove().Faults);
         Assert.DoesNotContain("meshnet", world.Host.Execute("nft", "list", "tables"), StringComparison.Ordinal);
         Assert.DoesNotContain("meshnet", world.Host.Execute("ip6tables", "-S"), StringComparison.Ordinal);
+    }
+
+    [PrivilegedTheory]
+    [InlineData("ip route del default; ip -6 route del default")]
+    [InlineData("sysctl -qw net.ipv6.conf.all.disable_ipv6=1")]
+    [InlineData("ip link set eth1 down")]
+    public void What_a_container_has_changed_stays(string change)
+    {
+        const string Routes = "ip route; ip -6 route";
+        using GatewayWorld world = new();
+        GatewayPlan plan = Stand(world);
+        string changed = world.Containers[0].Inside.Execute("sh", "-ec", $"{change}; {Routes}");
+
+        Assert.Empty(world.Kernel.Reconcile(plan).Faults);
+
+        Assert.Equal(changed, world.Containers[0].Inside.Execute("sh", "-ec", Routes));
     }
 
     [PrivilegedFact]

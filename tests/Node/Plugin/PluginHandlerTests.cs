@@ -55,13 +55,13 @@ public sealed class PluginHandlerTests : PluginHandlerTest
     }
 
     [Fact]
-    public async Task An_endpoints_ipv6_address_is_told_only_when_docker_has_none()
+    public async Task An_endpoint_gets_no_ipv6_address_that_docker_has_not_asked_for()
     {
         EndpointBound bound = new(new(7), Endpoint, 0x0A320009, Mac) { Ipv6 = "fd00:1::9/64" };
         _calls.Answer(bound, bound);
         CreateEndpointRequest request = EndpointRequest("");
 
-        Assert.Equal("fd00:1::9/64", (await _handler.CreateEndpointAsync(request, None)).Interface.AddressIPv6);
+        Assert.Null((await _handler.CreateEndpointAsync(request, None)).Interface.AddressIPv6);
         CreateEndpointRequest given = request with { Interface = request.Interface with { AddressIPv6 = "fd00:1::9/64" } };
         Assert.Null((await _handler.CreateEndpointAsync(given, None)).Interface.AddressIPv6);
         Assert.Equal(IPAddress.Parse("fd00:1::9"), Assert.IsType<BindAddress>(_calls.Asked[^1]).Ipv6);

@@ -23,6 +23,11 @@ public static class EndpointDescription
     {
         // The container is already running, so omit oversized names rather than reject the whole description.
         string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
+        if (container.IsIpv6Off)
+        {
+            labels = ContainerLabels.Of(labels.Decode().SetItem(ContainerLabels.Ipv6Off, "true"));
+        }
+
         string[] services = container.Labels.Services();
         foreach (EngineEndpoint endpoint in container.Endpoints)
         {
