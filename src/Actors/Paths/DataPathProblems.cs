@@ -35,7 +35,7 @@ public static class DataPathProblems
         "spoofed-frames-dropped",
         Severity.Warning,
         "the anti-spoofing filter drops frames of container {container} on network {network}: it sends from a MAC or address that is not its own, or acts as a router or DHCP "
-            + "server. If that is intended, recreate the network with -o spoofing=allow",
+            + "server. If that is intended, give it and its peers a network with -o spoofing=allow",
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,

@@ -21,6 +21,6 @@ internal static class ClientSteps
 
     /// <summary>No ping can be sent from the device, so the container's pings test both directions, and the policy is read from the replica.</summary>
     public static IEnumerable<TraceStep> Policy(TraceHalf? from, TraceHalf? to) => from?.Client is not null && (to?.Own ?? from.Peer).RefusesPings
-        ? [TraceStep.Of(from.Node, $"policy of {from.Peer.Name}", "", TraceProblems.PingsDenied.Raise(from.Peer.Name, (peer: from.Peer.Name, container: from.Own.Name)))]
+        ? [TraceStep.Of(from.Peer.Node, $"policy of {from.Peer.Name}", "", TraceProblems.PingsDenied.Raise(from.Peer.Name, (peer: from.Peer.Name, container: from.Own.Name)))]
         : [];
 }

@@ -34,7 +34,7 @@ internal static class PingCheck
             { Asked: true, WasAnswered: false } when half.Peer.IsClient && !half.Peer.RefusesPings => (half.Peer.Node, TraceProblems.ClientSilent.Raise(peer, peer)),
 
             // Only the peer's own host knows whether it enforces policies.
-            _ when (other?.Own ?? half.Peer).RefusesPings => (half.Node, TraceProblems.PingsDenied.Raise(peer, (peer, container: half.Own.Name))),
+            _ when (other?.Own ?? half.Peer).RefusesPings => (half.Peer.Node, TraceProblems.PingsDenied.Raise(peer, (peer, container: half.Own.Name))),
             { Asked: false } => Leaving(half),
             { WasAnswered: true } => Arriving(half),
             _ when other?.Container.IgnoresPings == true =>

@@ -98,7 +98,7 @@ public static class TraceProblems
     public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
         "pings-denied", Severity.Warning,
         "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
-        Remedy.Inspect("meshnet policy explain {container} {peer} PORT"))
+        Remedy.Inspect("meshnet policy ls"))
     {
         Help = "The policy allows this container no port either, so there is no connection to test.",
     };

@@ -124,6 +124,17 @@ public static class TraceSearch
         };
     }
 
+    /// <summary>Every pair of the two services' containers, on each network that they share.</summary>
+    /// <exception cref="ControlException">No pair matches.</exception>
+    public static TracePair[] FindAll(MeshView view, string from, string to)
+    {
+        Found[] starts = Matches(view, from);
+        Found[] ends = Matches(view, to);
+        return Pairs(starts, ends) is [_, ..] pairs
+            ? [.. pairs.Select(pair => new TracePair(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint))]
+            : throw NoPair(view, (from, starts), (to, ends));
+    }
+
     private static Found[] Matches(MeshView view, string text)
     {
         Found[] all = [.. All(view)];
@@ -154,11 +165,15 @@ public static class TraceSearch
             ? ControlException.BadRequest($"'{from.Text}' and '{to.Text}' are the same container: name two")
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
-                + (from.Matches[0].Endpoint.IsClient
-                    ? ShellCommand.Of($"Connect one to the other's: docker network connect {from.Matches[0].Network.Record.Name} {to.Matches[0].Name}")
-                    : ShellCommand.Of($"Connect one to the other's: docker network connect {to.Matches[0].Network.Record.Name} {from.Matches[0].Name}")),
+                + (from.Matches[0].Endpoint.IsContainer
+                    ? Connecting(view, from.Matches[0], to.Matches[0].Network)
+                    : Connecting(view, to.Matches[0], from.Matches[0].Network)),
                 RefusalCode.BadArgument);
     }
+
+    private static string Connecting(MeshView view, Found container, NetworkView network) =>
+        $"Connect one to the other's, on {TracePair.NameOf(view, container.Endpoint.Owner)}: "
+        + ShellCommand.Of($"docker network connect {network.Record.Name} {container.Name}");
 
     /// <summary>A stopped container has no endpoint, but its host still reports its use of the network.</summary>
     private static ControlException? Stopped(MeshView view, string text)

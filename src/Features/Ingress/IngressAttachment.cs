@@ -31,7 +31,7 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
     {
         if ((_entries.Find(TransitAddresses.V4) ?? EnsureLink()) is not { } ipv4)
         {
-            return new(null, "has no default route: also connect it to a network without --internal");
+            return new(null, "has no default route: also connect it to a network with -o egress=none");
         }
 
         ContainerEntry? ipv6 = backend.MtuMax >= Ipv6Subnets.MtuMin ? _entries.Find(TransitAddresses.V6) : null;

@@ -18,7 +18,27 @@ public static class PolicyQuestion
             throw ControlException.BadRequest($"'{port}' is not a port: write it like 5432 or 53/udp");
         }
 
-        (NetworkView network, EndpointView caller, EndpointView called) = TraceSearch.Find(view, from, to);
+        TracePair[] pairs = TraceSearch.FindAll(view, from, to);
+        TracePair[] denied =
+        [
+            .. from same in pairs.GroupBy(pair => pair.Network.Id)
+               let policy = new NetworkPolicy(same.First().Network)
+               from pair in same
+               where policy.RuleFor(pair.From, pair.To, wanted.Protocol, wanted.First) is null
+               where policy.Of(pair.To) is not null
+               select pair,
+        ];
+        TracePair shown = denied.FirstOrDefault(pairs[0]);
+        PolicyAnswer answer = Answer(view, shown, wanted);
+        string place = $"on {TracePair.NameOf(view, shown.To.Owner)} in network {answer.Network}";
+        string share = denied.Length == 0 ? "all" : $"{denied.Length} of";
+        string summary = $"that holds for {share} {pairs.Length} matching pairs. For one {place}, ";
+        return pairs.Length == 1 ? answer : answer with { Reason = summary + answer.Reason };
+    }
+
+    private static PolicyAnswer Answer(MeshView view, TracePair pair, PortRange wanted)
+    {
+        (NetworkView network, EndpointView caller, EndpointView called) = pair;
         NetworkPolicy policy = new(network);
         AllowRule? rule = policy.RuleFor(caller, called, wanted.Protocol, wanted.First);
         bool isOpen = policy.Of(called) is null;

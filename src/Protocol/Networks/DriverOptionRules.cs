@@ -6,13 +6,14 @@ namespace MeshNet.Protocol.Networks;
 public static class DriverOptionRules
 {
     private const string BridgePrefix = DriverOption.BridgePrefix;
+    private const string OwnNetwork = "Leave out -o spoofing, and give the containers that need it another network";
 
     private static readonly ImmutableArray<Unsupported> s_unsupported =
     [
         new(
             ["ip_masquerade", BridgePrefix + "enable_ip_masquerade"],
             "true",
-            "egress is always masqueraded: use --internal for a network without egress"),
+            "egress is always masqueraded: use -o egress=none to forbid it, which keeps published ports"),
         new(["enable_ipv6"], "false", "use --ipv6 instead"),
         new(["host_binding_ipv4", BridgePrefix + "host_binding_ipv4"], "0.0.0.0", "publish on one address of the host with -p ADDRESS:PORT:PORT instead"),
         new(
@@ -22,7 +23,14 @@ public static class DriverOptionRules
         new(
             [BridgePrefix + "gateway_mode_ipv4", BridgePrefix + "gateway_mode_ipv6"],
             "nat",
-            "use -o mode=routed to reach containers by their addresses, or --internal to isolate them"),
+            "leave it out, and add -o egress=none to keep containers in, or run 'meshnet network expose' to reach them "
+                + "from a host. Only if other machines must reach their addresses, use -o mode=routed"),
+        new(
+            [BridgePrefix + "inhibit_ipv4"],
+            "false",
+            "it belongs to Docker's driver bridge: use -o egress=none to keep containers from the host and beyond"),
+        new(["internal", "com.docker.network.internal"], null, "use --internal, or -o egress=none to publish ports"),
+        new(["allow", "meshnet.allow"], null, "use -o icc=false, and give the containers the label meshnet.allow"),
         new(
             ["com.docker.network.host_ipv4", "com.docker.network.host_ipv6"],
             null,
@@ -65,26 +73,28 @@ public static class DriverOptionRules
         if (isInternal && options.Keys.FirstOrDefault(key => DriverOption.Find(key)?.NeedsGateway == true) is { } idle)
         {
             return $"-o {idle} is not possible with --internal: an internal network has no way to the outside. "
-                + "Leave one of them out";
+                + $"Leave out -o {idle}. If its containers need published ports or some destinations, "
+                + "use an egress list instead of --internal";
         }
 
         return DriverOptions.Of(options) switch
         {
             { Icc: false, AllowsSpoofing: true } =>
-                "-o icc=false is not possible with -o spoofing=allow: a container could bypass the allow rules by spoofing another's address. Leave one of them out",
+                "-o icc=false is not possible with -o spoofing=allow: a container could bypass the allow rules by spoofing another's address. "
+                + OwnNetwork,
             { SingleInterface: true, AllowsSpoofing: true } when !isInternal =>
                 "-o single-interface is not possible with -o spoofing=allow: no host answers at the gateway's address "
-                + "there. Leave one of them out",
+                + "there. " + OwnNetwork,
             { SingleInterface: true, IsRouted: true } =>
                 "-o single-interface is not possible with -o mode=routed: its gateway does no NAT. Use mode=direct, "
-                + "or leave one of them out",
+                + "or leave out -o mode",
             { IsRouted: true } when isInternal =>
-                "-o mode=routed is not possible with --internal: it connects the network to the outside. Leave one of them out",
+                "-o mode=routed is not possible with --internal: it connects the network to the outside. Leave out -o mode",
             { IsDirect: true, AllowsSpoofing: true } =>
                 $"-o mode={DriverOption.Mode.In(options)} is not possible with -o spoofing=allow: without VXLAN, a host accepts packets only from a "
-                + "container's own address. Leave one of them out",
+                + "container's own address. Leave out -o mode",
             { IsDirect: true, Encrypted: true } =>
-                $"-o mode={DriverOption.Mode.In(options)} is not possible with -o encrypted: its packets are sent unencrypted. Leave one of them out",
+                $"-o mode={DriverOption.Mode.In(options)} is not possible with -o encrypted: its packets are sent unencrypted. Leave out -o mode",
             _ => null,
         };
     }
@@ -97,6 +107,12 @@ public static class DriverOptionRules
 
     private static string Unknown(string name)
     {
+        // Leaving out a mistyped enable_icc=false would open the network.
+        if (name.EndsWith("icc", StringComparison.Ordinal) || Spelling.Distance(name, DriverOption.Icc.LongName) <= 2)
+        {
+            return $"-o {name} is not an option of meshnet networks: did you mean icc? The options are {Known}";
+        }
+
         if (name.StartsWith(BridgePrefix, StringComparison.Ordinal))
         {
             return $"-o {name} belongs to Docker's driver bridge and has no meaning for a meshnet network: leave it out";

@@ -16,7 +16,7 @@ public static class AllowLabel
     /// <limit of="Containers" beyond="it lets nobody in, with a problem">Bytes in an entry of <c>meshnet.allow</c></limit>
     public const int EntryBytesMax = 16_000;
 
-    private const string From = "from:";
+    internal const string From = "from:";
 
     /// <summary>An alias can be any text. A comma or a blank would add rules, and * means everybody.</summary>
     public static bool CanName(string sender) =>
@@ -38,10 +38,16 @@ public static class AllowLabel
             else if (TryRead(entry, out ImmutableArray<AllowRule> some))
             {
                 rules.AddRange(some);
+
+                // The rule stays, as an alias can be any text.
+                if (AllowSpelling.IsNoName(some[0].From))
+                {
+                    problem ??= $"has the entry '{entry}', which names no container: {AllowSpelling.Advise(entry)}";
+                }
             }
             else
             {
-                problem ??= $"has the invalid entry '{entry}', which allows nothing: write it like 'from:web tcp/5432'";
+                problem ??= $"has the invalid entry '{entry}', which allows nothing: {AllowSpelling.Advise(entry)}";
             }
         }
 

@@ -32,6 +32,7 @@ public sealed class PolicyTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(1, explained.ExitCode);
         Assert.Contains("--label 'meshnet.allow=from:shop tcp/5432, from:other tcp/5432'", explained.Stderr, StringComparison.Ordinal);
         (await Node2.MeshNet("policy", "explain", "web1", "db", "80")).Complains("from:shop tcp/80'");
+        (await Node2.MeshNet("policy", "explain", "shop", "db", "80/tcp")).Complains("2 of 2 matching pairs");
         CommandResult traced = await Node3.MeshNet("trace", "other", "db");
         Assert.Contains("db denies pings from other", traced.Stderr, StringComparison.Ordinal);
     }

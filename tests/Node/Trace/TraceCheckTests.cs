@@ -151,7 +151,7 @@ public sealed class TraceCheckTests
     {
         TraceHalf web = Tried(Web with { Peer = Web.Peer with { RefusesPings = true } }, Open);
         TraceHalf enforced = Redis with { Own = Redis.Own with { RefusesPings = true } };
-        Assert.Equal("meshnet policy explain web redis PORT", First(web, enforced)!.Fault!.Repair);
+        Assert.Equal("meshnet policy ls", First(web, enforced)!.Fault!.Repair);
         TraceHalf dry = Redis with { Container = Redis.Container with { IgnoresPings = true } };
         Assert.Contains("redis ignores all pings", First(web, dry)!.Fault!.What, StringComparison.Ordinal);
     }

@@ -35,7 +35,10 @@ public sealed class DriverOptionsTests
     [InlineData("icc", "", "true or false")]
     [InlineData("icc", "never", "true or false")]
     [InlineData("vni", "51", "assigns VNIs itself")]
-    [InlineData("com.docker.network.bridge.inhibit_ipv4", "true", "driver bridge")]
+    [InlineData("com.docker.network.bridge.inhibit_ipv4", "true", "-o egress=none")]
+    [InlineData("com.docker.network.bridge.enable_ip_masquerade", "false", "-o egress=none")]
+    [InlineData("com.docker.network.bridge.enable-icc", "false", "did you mean icc?")]
+    [InlineData("meshnet.allow", "from:web", "-o icc=false")]
     [InlineData("com.docker.network.bridge.host_binding_ipv4", "127.0.0.1", "-p ADDRESS:PORT:PORT")]
     [InlineData("parent", "eth0", "macvlan")]
     [InlineData("meshnet.network", "1", "not an option for users")]
@@ -91,7 +94,7 @@ public sealed class DriverOptionsTests
 
     [Fact]
     public void Direct_mode_and_floating_addresses_exclude_each_other() =>
-        Assert.Contains("Leave one of them out", DriverOptionRules.Check(Of(("mode", "direct"), ("spoofing", "allow"))), StringComparison.Ordinal);
+        Assert.Contains("Leave out -o mode", DriverOptionRules.Check(Of(("mode", "direct"), ("spoofing", "allow"))), StringComparison.Ordinal);
 
     [Fact]
     public void A_network_that_is_reached_from_outside_has_a_way_there_and_containers_that_are_who_they_say()
@@ -115,7 +118,7 @@ public sealed class DriverOptionsTests
 
     [Fact]
     public void Nobody_is_told_apart_where_everybody_may_speak_for_anybody() =>
-        Assert.Contains("Leave one of them out", DriverOptionRules.Check(Of(("icc", "false"), ("spoofing", "allow"))), StringComparison.Ordinal);
+        Assert.Contains("Leave out -o spoofing", DriverOptionRules.Check(Of(("icc", "false"), ("spoofing", "allow"))), StringComparison.Ordinal);
 
     /// <summary>A host of an earlier version would ignore <c>icc=no</c>, and leave the network open.</summary>
     [Theory]

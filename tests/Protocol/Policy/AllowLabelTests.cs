@@ -5,6 +5,18 @@ namespace MeshNet.Protocol.Tests.Policy;
 public sealed class AllowLabelTests
 {
     [Theory]
+    [InlineData("from:web:5432", "write 'from:web tcp/5432'")]
+    [InlineData("web:53/udp", "write 'from:web udp/53'")]
+    [InlineData("from:web@home 80", "write 'from:web tcp/80'")]
+    [InlineData("from:10.1.0.0/24 80", "'from:NAME tcp/80'")]
+    [InlineData("from:fd00::1", "'from:NAME'")]
+    [InlineData("from:internet", "'internet' into meshnet.egress")]
+    [InlineData("api.example.com tcp/443", "'api.example.com tcp/443' into meshnet.egress")]
+    [InlineData("none", "leave the label empty")]
+    public void An_entry_in_the_form_of_an_egress_list_is_reported_with_its_spelling(string entry, string advice) =>
+        Assert.Contains(advice, AllowLabel.Read(entry).Problem, StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("", "")]
     [InlineData("from:web", "from:web")]
     [InlineData("from:Web tcp/5432", "from:web tcp/5432")]
