@@ -7,6 +7,15 @@ public static partial class CliDuration
 {
     public static readonly TimeSpan Max = TimeSpan.FromDays(365);
 
+    /// <summary>For people: "90 s", "5 min", "3 h", "8 d".</summary>
+    public static string Format(TimeSpan span) => span.TotalSeconds switch
+    {
+        < 120 and var seconds => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(seconds, 0):0} s"),
+        < 2 * 3600 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalMinutes:0} min"),
+        < 2 * 86400 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalHours:0} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{span.TotalDays:0} d"),
+    };
+
     /// <exception cref="CliException">The text is no duration, or is out of range.</exception>
     public static TimeSpan Parse(string option, string text)
     {

@@ -38,6 +38,15 @@ public sealed record ContainerAccess(
     /// <summary>How its outbound traffic can avoid its list and the records; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
+    /// <summary>For how long it was watched while the daemon ran; null if that is not known.</summary>
+    public long? WatchedSeconds { get; init; }
+
+    /// <summary>It has ended or lost its rules. The rules shown are those that it was last watched with.</summary>
+    public bool Ended { get; init; }
+
+    /// <summary>One of its labels is invalid, so the rules shown lack entries.</summary>
+    public bool Invalid { get; init; }
+
     /// <summary>Its records have reached a limit, so some may be missing.</summary>
     public bool Incomplete { get; init; }
 

@@ -53,6 +53,9 @@ public sealed record PolicyAnswer(string Network, string From, string To, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Address { get; init; }
 
+    /// <summary>The name is listed, but that address opens only when the container itself looks it up.</summary>
+    public bool NeedsLookup { get; init; }
+
     /// <summary>The exit host or edge from which the connection leaves.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Exit { get; init; }

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Interop;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
 
@@ -38,10 +39,12 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
             return DnsProbe.Reply.Length;
         }
 
+        bool isDiagnosis = datagram.StartsWith(DnsLookup.DiagnosisPrefix);
+        datagram = isDiagnosis ? datagram[DnsLookup.DiagnosisPrefix.Length..] : datagram;
         QueryOutcome outcome = resolver.Answer(datagram, DnsTransport.Datagram, answer, out int bytes);
         if (outcome == QueryOutcome.Forward)
         {
-            Forward(datagram.ToArray(), sender);
+            Forward(datagram.ToArray(), sender, isDiagnosis);
         }
 
         return outcome == QueryOutcome.Reply ? bytes : 0;
@@ -52,19 +55,21 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
     void IDatagramAnswerer.Failed(Exception reason) => _ended.TrySetException(reason);
 
     /// <summary>A separate method, so that the closure is not allocated for every datagram.</summary>
-    private void Forward(byte[] message, ReadOnlySpan<byte> sender)
+    private void Forward(byte[] message, ReadOnlySpan<byte> sender, bool isDiagnosis)
     {
         SocketAddress client = new(AddressFamily.InterNetwork, sender.Length);
         sender.CopyTo(client.Buffer.Span);
         Interlocked.Increment(ref _pending);
-        Task.Run(() => ForwardAsync(message, client), CancellationToken.None).Observe("a forwarded DNS query");
+        Task.Run(() => ForwardAsync(message, client, isDiagnosis), CancellationToken.None)
+            .Observe("a forwarded DNS query");
     }
 
-    private async Task ForwardAsync(byte[] message, SocketAddress client)
+    private async Task ForwardAsync(byte[] message, SocketAddress client, bool isDiagnosis)
     {
         try
         {
-            byte[] reply = await resolver.ForwardAsync(message, DnsTransport.Datagram).ConfigureAwait(false);
+            byte[] reply =
+                await resolver.ForwardAsync(message, DnsTransport.Datagram, isDiagnosis).ConfigureAwait(false);
             await socket.SendToAsync(reply, SocketFlags.None, client, stopping).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException or SocketException)

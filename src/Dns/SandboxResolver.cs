@@ -103,14 +103,14 @@ internal sealed class SandboxResolver(
 
     /// <summary>Handles a query that <see cref="Answer"/> could not answer immediately.</summary>
     /// <exception cref="OperationCanceledException">The server is being closed.</exception>
-    public async Task<byte[]> ForwardAsync(byte[] message, DnsTransport transport)
+    public async Task<byte[]> ForwardAsync(byte[] message, DnsTransport transport, bool isDiagnosis = false)
     {
         long since = Stopwatch.GetTimestamp();
         _ = DnsQuery.Read(message, out DnsQuery query);
         NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
         if (IsForOthers(answer))
         {
-            byte[] other = await AskElsewhereAsync(message, transport, since).ConfigureAwait(false);
+            byte[] other = await AskElsewhereAsync(message, transport, since, isDiagnosis).ConfigureAwait(false);
             // NXDOMAIN for an alias would tell a caching client that the alias has no addresses either.
             if (!answer.MayBePublic || !IsNoSuchName(other))
             {
@@ -157,7 +157,7 @@ internal sealed class SandboxResolver(
     }
 
     /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
-    private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since)
+    private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since, bool isDiagnosis)
     {
         if (upstreams is null || !_forwards.TryEnter())
         {
@@ -178,7 +178,7 @@ internal sealed class SandboxResolver(
 
             if (reply is not null)
             {
-                if (FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
+                if (!isDiagnosis && FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
                 {
                     await observer(lookup).WaitAsync(settings.ForwardTimeout, stopping).ConfigureAwait(false);
                 }

@@ -44,7 +44,7 @@ public sealed class Bans
         "CatalogFeed.cs", "EngineAdapter.cs", "EventJournal.cs", "InvitationIssuer.cs", "PathTestDispatcher.cs",
         "SleepingScheduler.cs", "TunnelEnd.cs", "VitalSigns.cs", "PeerWriter.cs",
         "ClientChecks.cs", "ClientGateway.cs", "EdgeTunnels.cs", "ClientsActor.cs", "MeshClients.cs",
-        "ConnectionsActor.cs", "EgressRecorder.cs", "InboundRecorder.cs",
+        "ConnectionsActor.cs", "EgressRecorder.cs", "InboundRecorder.cs", "WatchTimer.cs",
     ];
 
     [Fact]

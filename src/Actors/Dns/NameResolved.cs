@@ -21,11 +21,12 @@ public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, TaskCom
 
     private static Task Publish(LocalContainer container, DnsLookup lookup, EventStream events)
     {
-        bool isListed = container.NetworkLists.Select(one => one.List)
+        // Any name may be the alias of a listed one.
+        bool hasNames = container.NetworkLists.Select(one => one.List)
             .Append(container.Labels?.Egress ?? EgressList.None)
-            .Any(list => list.Rules.Any(rule => rule.CoversName(lookup.Name)));
+            .Any(list => list.Rules.Any(rule => rule.Name is not null));
         TaskCompletionSource? opened =
-            isListed || container.Labels is null ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+            hasNames || container.Labels is null ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
         events.Publish(new NameResolved(container.Endpoints[0], lookup, opened));
         return opened?.Task ?? Task.CompletedTask;
     }

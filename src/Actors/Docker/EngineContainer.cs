@@ -96,6 +96,9 @@ public sealed record EngineContainerDetails(
     /// <summary><c>--sysctl</c> turns IPv6 off on all of its interfaces.</summary>
     public bool IsIpv6Off { get; init; }
 
+    /// <summary>It has the capability <c>NET_ADMIN</c>, or is privileged.</summary>
+    public bool IsNetAdmin { get; init; }
+
     /// <summary>What <c>--dns</c> asked for.</summary>
     public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }

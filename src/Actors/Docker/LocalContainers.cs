@@ -83,13 +83,18 @@ public sealed record LocalContainer(
     };
 }
 
-/// <summary>The labels that concern a container's outbound traffic.</summary>
+/// <summary>The labels that concern a container's connections.</summary>
 public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Project)
 {
+    public string? Allow { get; init; }
+
     public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels) => new(
         labels.TryGetValue(EgressList.Label, out string? text) ? EgressList.Parse(text) : null,
         WatchLabel.Read(labels) == true,
-        labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""));
+        labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""))
+    {
+        Allow = labels.GetValueOrDefault(EngineNames.AllowLabel),
+    };
 }
 
 /// <summary>Reads containers' network namespaces.</summary>

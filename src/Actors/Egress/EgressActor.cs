@@ -119,7 +119,9 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             {
                 EgressContainer container = ContainerLists.Describe(local, exits, site);
                 bool isRouted = ContainerLists.RoutedNetworkOf(local) is not null;
-                filtered.AddRange(container.Links.Select(link => new FilteredLink(link, container.Routes, isRouted)));
+                string run = local.ProcessId > 0 ? $"{local.Id} {local.ProcessId}" : "";
+                filtered.AddRange(container.Links.Select(
+                    link => new FilteredLink(link, container.Routes, isRouted) { Container = run }));
                 _containers = _containers.Add(container);
                 _problems.AddRange(ContainerLists.ProblemsOf(container, exits));
             }

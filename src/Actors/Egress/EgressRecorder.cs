@@ -50,11 +50,21 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         ? container.Links!.GatewayAddresses.Contains(source)
         : LinkOf(container) == count.LinkIndex;
 
+    /// <summary>The list tells the name if the lookup was for an alias, or came before this daemon.</summary>
+    private ImmutableArray<string> NamesOf(LocalContainer container, IPAddress address)
+    {
+        ImmutableArray<string> asked = _lookups.GetValueOrDefault(container.Id)?.NamesOf(address) ?? [];
+        return asked.AddRange(
+            from learned in kernel.LearnedBy(LinkOf(container))
+            where learned.Address.Equals(address) && !asked.Any(name => DomainPattern.Matches(learned.Pattern, name))
+            select learned.Pattern);
+    }
+
     private ConnectionRecord RecordOf(EgressCount count, MeshView view, EgressSite site, Lazy<HostPaths> paths)
     {
         if (Array.Find(_counted, one => IsFrom(one, count)) is { } container)
         {
-            ImmutableArray<string> names = _lookups.GetValueOrDefault(container.Id)?.NamesOf(count.To) ?? [];
+            ImmutableArray<string> names = NamesOf(container, count.To);
 
             // A name opens none of the host's own addresses, so it must not be suggested for them.
             bool isLocal = site.Local.Any(range => range.Contains(count.To));

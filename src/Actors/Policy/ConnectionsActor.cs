@@ -31,6 +31,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly ConnectionHistory _history = new();
+    private readonly WatchTimer _watchTimer = new(Context.System.Scheduler);
     private readonly OwnEndpoints _own = new();
     private readonly SortedDictionary<NetworkId, InboundRecorder> _inbound = [];
     private LocalContainers _containers = LocalContainers.None;
@@ -119,6 +120,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     private void OnContainers(LocalContainers containers)
     {
         _containers = containers;
+        Count(_watchTimer.Follow(containers));
         FindCountedNetworks();
     }
 
@@ -147,6 +149,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     {
         FindCountedNetworks();
         TakeAll();
+        Count(_watchTimer.IsDue ? _watchTimer.Take() : []);
         _history.Expire(_time.Now);
         Try(Save);
         string[] unenforced = _isDryRun ? [.. Restricted()] : [];
@@ -180,6 +183,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
         if (request.ReadsKernel)
         {
             TakeAll();
+            Count(_watchTimer.Take());
         }
 
         Sender.Tell(new RecordedConnections([.. _history.All], _time.Now));
@@ -202,6 +206,15 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
         {
             _history.Add(records);
             Save();
+        }
+    }
+
+    /// <summary>The next pass stores it.</summary>
+    private void Count(ConnectionRecord[] watchTime)
+    {
+        if (watchTime.Length > 0)
+        {
+            _history.Add(watchTime);
         }
     }
 

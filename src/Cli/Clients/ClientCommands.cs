@@ -121,19 +121,11 @@ public static class ClientCommands
         client.Node,
         string.Join(", ", client.Networks),
         string.Join(", ", client.Addresses),
-        client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{Span(DateTime.UtcNow - last)} ago" : "never",
+        client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{CliDuration.Format(DateTime.UtcNow - last)} ago" : "never",
         Bytes(client.Traffic?.ReceivedBytes),
         Bytes(client.Traffic?.SentBytes),
-        client.Expires is { } end ? $"in {Span(end - DateTime.UtcNow)}" : "never",
+        client.Expires is { } end ? $"in {CliDuration.Format(end - DateTime.UtcNow)}" : "never",
     ];
-
-    private static string Span(TimeSpan span) => span.TotalSeconds switch
-    {
-        < 120 and var seconds => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(seconds, 0):0} s"),
-        < 2 * 3600 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalMinutes:0} min"),
-        < 2 * 86400 => string.Create(CultureInfo.InvariantCulture, $"{span.TotalHours:0} h"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{span.TotalDays:0} d"),
-    };
 
     private static string Bytes(long? bytes) => bytes switch
     {

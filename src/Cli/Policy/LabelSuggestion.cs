@@ -27,19 +27,29 @@ public static class LabelSuggestion
     {
         ConnectionRow[] all = [.. replicas.SelectMany(one => one.Connections)];
 
-        // A trace pings in both directions, which must not open every port.
+        // A ping must not open every port.
         ConnectionRow[] pings = [.. all.Where(row => row is { Allowed: true, Inbound: true, What: "ping" })];
-        ConnectionRow[] allowed = [.. all.Where(row => row.Allowed).Except(pings)];
+        ConnectionRow[] seen = [.. all.Where(row => row.Allowed).Except(pings)];
+        PresentRule[] present = PresentRule.Of(replicas);
+        ConnectionRow[] allowed = [.. seen.Where(IsUncovered)];
+        PresentRule[] unused = [.. present.Where(rule => !all.Any(row => row.Allowed && rule.Covers(row)))];
         EgressList[] lists = [.. replicas.Select(one => one.Egress).OfType<string>().Select(EgressList.Parse)];
-        string allow = Entries(allowed.Where(row => row.Inbound), SendersOf);
-        string egress = Entries(allowed.Where(row => !row.Inbound), row => DestinationsOf(row, lists));
+        string allow = Label(isInbound: true, present, allowed);
+        string egress = Label(isInbound: false, present, allowed);
         IEnumerable<string?> notes =
         [
+            $"watched: {Printable.List([.. replicas.Select(DurationOf)])}",
+            "add what happens less often, such as certificate renewals, updates and backups",
+            unused.Length > 0 ? $"kept, but not seen in use: {string.Join(", ", unused.AsEnumerable())}" : null,
+            Narrower("meshnet.allow", isInbound: true),
+            Narrower(EgressList.Label, isInbound: false),
+            .. replicas.Where(one => one.Invalid)
+                .Select(one => $"{one.Container} has an invalid label, so entries may be lost: see 'meshnet status'"),
             .. replicas.Where(one => one.Incomplete).Select(one => $"{one.Container} has more peers than are recorded"),
             .. replicas.Where(one => one.Bypass is not null)
                 .Select(one => $"some connections of {one.Container} are not seen, because {one.Bypass}"),
             all.Length == 0 ? "no connection that needs a rule here is recorded" : null,
-            List("left out, as it needs an entry for all ports", pings),
+            List("left out, as it needs an entry for all ports", pings.Where(IsUncovered)),
             List("refused, and left out", all.Where(row => !row.Allowed)),
             List("left out, as no rule names the sender", allowed.Where(row => row.Inbound && !SendersOf(row).Any())),
             List("only an entry for all ports allows", allowed.Where(row => PortRange.ParseLabel(row.What) is null)),
@@ -51,7 +61,31 @@ public static class LabelSuggestion
         {
             Project = replicas[0].Project,
         };
+
+        bool IsUncovered(ConnectionRow row) => !present.Any(rule => rule.Covers(row));
+
+        string Label(bool isInbound, IEnumerable<PresentRule> kept, ConnectionRow[] rows) => Entries(
+        [
+            .. kept.Where(rule => rule.IsInbound == isInbound).Select(rule => (rule.Peer, rule.Ports)),
+            .. from row in rows
+               where row.Inbound == isInbound
+               from peer in isInbound ? SendersOf(row) : DestinationsOf(row, lists)
+               orderby peer
+               select (peer, PortRange.ParseLabel(row.What)),
+        ]);
+
+        string? Narrower(string label, bool isInbound)
+        {
+            string needed = Label(isInbound, [], seen);
+            string used = Label(isInbound, present.Except(unused), allowed);
+            bool isWider = used.Split(", ").Except(needed.Split(", ")).Any();
+            return isWider ? $"enough for what was seen: {label}: '{needed}'" : null;
+        }
     }
+
+    private static string DurationOf(ContainerAccess container) => container.WatchedSeconds is { } seconds
+        ? $"{container.Container} for {CliDuration.Format(TimeSpan.FromSeconds(seconds))}"
+        : $"{container.Container} for an unknown time";
 
     private static IEnumerable<string> SendersOf(ConnectionRow row) =>
         from name in row.Names
@@ -79,22 +113,24 @@ public static class LabelSuggestion
             .DefaultIfEmpty($"{address}");
     }
 
-    private static string Entries(IEnumerable<ConnectionRow> rows, Func<ConnectionRow, IEnumerable<string>> peersOf)
+    /// <summary>Present rules keep their order and their ranges, which decide between exit hosts.</summary>
+    private static string Entries((string Peer, PortRange? Ports)[] rules)
     {
+        bool hasExits = rules.Any(rule => rule.Peer.Contains('@'));
         IEnumerable<string> entries =
-            from row in rows
-            from peer in peersOf(row)
-            group PortRange.ParseLabel(row.What) by peer into ports
-            select ports.Contains(null) ? ports.Key : $"{ports.Key} {Ranges(ports.OfType<PortRange>())}";
-        return string.Join(", ", entries.Order(StringComparer.Ordinal));
+            from rule in rules
+            group rule.Ports by (rule.Peer, IsApart: hasExits && rule.Ports is null) into ports
+            let peer = ports.Key.Peer
+            select ports.Contains(null) ? peer : $"{peer} {Ranges(ports.OfType<PortRange>(), mayJoin: !hasExits)}";
+        return string.Join(", ", entries);
     }
 
-    private static string Ranges(IEnumerable<PortRange> ports)
+    private static string Ranges(IEnumerable<PortRange> ports, bool mayJoin)
     {
         List<PortRange> ranges = [];
         foreach (PortRange port in ports.Distinct().OrderBy(one => (one.Protocol, one.First)))
         {
-            if (ranges is [.., PortRange last] && last.Protocol == port.Protocol && last.Last + 1 == port.First)
+            if (mayJoin && ranges is [.., var last] && last.Protocol == port.Protocol && last.Last + 1 == port.First)
             {
                 ranges[^1] = last with { Last = port.Last };
             }

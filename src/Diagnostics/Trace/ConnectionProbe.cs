@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MeshNet.Contracts;
 using MeshNet.Linux.Containers;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Protocol.Policy;
 
@@ -50,6 +51,7 @@ public sealed class ConnectionProbe(
     {
         using ContainerSide client = ContainerSide.Open(process);
         using Socket socket = client.Namespace.CreateSocket(server.AddressFamily, SocketType.Stream);
+        socket.Ttl = ProbeTtl.Value;
         using CancellationTokenSource limit = new(s_timeout);
         TraceConnection tried = known with { Address = $"{server}" };
         long began = Stopwatch.GetTimestamp();

@@ -103,6 +103,8 @@ internal static class EngineRecords
             Domainname = details.Config?.Domainname ?? "",
             VariableNames = [.. Present(details.Config?.Env).Select(variable => variable.Split('=')[0])],
             IsIpv6Off = details.HostConfig?.Sysctls?.Contains(new("net.ipv6.conf.all.disable_ipv6", "1")) == true,
+            IsNetAdmin = details.HostConfig?.Privileged == true || Present(details.HostConfig?.CapAdd)
+                .Any(name => name.ToUpperInvariant() is "NET_ADMIN" or "CAP_NET_ADMIN" or "ALL"),
             DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],
         };
     }

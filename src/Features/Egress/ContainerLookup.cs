@@ -5,15 +5,15 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Features.Egress;
 
-/// <summary>Looks a name up as a container does, which also opens its addresses if its list has the name.</summary>
+/// <summary>Looks a name up as a container does, but without opening its addresses.</summary>
 internal static class ContainerLookup
 {
     private static readonly IPEndPoint s_resolver = IPEndPoint.Parse("127.0.0.11:53");
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(4);
 
-    /// <returns>The first address, IPv4 if there is one; null if there is none.</returns>
+    /// <returns>Its IPv4 addresses, or else its IPv6 addresses.</returns>
     /// <exception cref="ControlException">The container's resolver does not answer.</exception>
-    public static async Task<IPAddress?> FindAsync(int process, string name)
+    public static async Task<IPAddress[]> FindAsync(int process, string name)
     {
         using CancellationTokenSource limit = new(s_timeout);
         try
@@ -21,8 +21,9 @@ internal static class ContainerLookup
             using ContainerSide container = ContainerSide.Open(process);
             using Socket socket = container.Namespace.CreateSocket(s_resolver.AddressFamily, SocketType.Dgram);
             await socket.ConnectAsync(s_resolver, limit.Token).ConfigureAwait(false);
-            return await AskAsync(socket, name, DnsType.A, limit.Token).ConfigureAwait(false)
-                ?? await AskAsync(socket, name, DnsType.Aaaa, limit.Token).ConfigureAwait(false);
+            return await AskAsync(socket, name, DnsType.A, limit.Token).ConfigureAwait(false) is [_, ..] ipv4
+                ? ipv4
+                : await AskAsync(socket, name, DnsType.Aaaa, limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IOException or SocketException or OperationCanceledException)
         {
@@ -31,7 +32,7 @@ internal static class ContainerLookup
         }
     }
 
-    private static async Task<IPAddress?> AskAsync(Socket socket, string name, DnsType type, CancellationToken limit)
+    private static async Task<IPAddress[]> AskAsync(Socket socket, string name, DnsType type, CancellationToken limit)
     {
         byte[] message = new byte[DnsQuery.DatagramBytesMax];
         new DnsHeader((ushort)Random.Shared.Next(), DnsHeader.RecursionDesiredFlag, 1, 0, 0, 0).Write(message);
@@ -39,8 +40,9 @@ internal static class ContainerLookup
         int end = DnsHeader.Bytes + nameBytes;
         BinaryPrimitives.WriteUInt16BigEndian(message.AsSpan(end), (ushort)type);
         BinaryPrimitives.WriteUInt16BigEndian(message.AsSpan(end + sizeof(ushort)), (ushort)DnsClass.Internet);
-        await socket.SendAsync(message.AsMemory(0, end + sizeof(uint)), limit).ConfigureAwait(false);
+        byte[] query = [.. DnsLookup.DiagnosisPrefix, .. message.AsSpan(0, end + sizeof(uint))];
+        await socket.SendAsync(query, limit).ConfigureAwait(false);
         int received = await socket.ReceiveAsync(message, limit).ConfigureAwait(false);
-        return DnsLookup.Read(message.AsSpan(0, received))?.Addresses[0];
+        return [.. DnsLookup.Read(message.AsSpan(0, received))?.Addresses ?? []];
     }
 }

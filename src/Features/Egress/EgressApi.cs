@@ -77,9 +77,11 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             throw ControlException.NotFound($"'{from}' is not a container of this host: see 'meshnet endpoint ls'");
         }
 
-        address ??= await ResolveAsync(endpoint, name!, cancellation).ConfigureAwait(false);
+        IPAddress[] found =
+            address is null ? await ResolveAsync(endpoint, name!, cancellation).ConfigureAwait(false) : [address];
         EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
         EgressContainer? container = status.Containers.FirstOrDefault(one => one.Endpoints.Contains(endpoint.Id));
+        address = found.FirstOrDefault(one => container?.FindRoute(one, wanted, status.Site) is not null, found[0]);
         NetworkRecord[] networks = NetworksOf(view, endpoint);
         bool isInternal = networks.All(network => network.Internal) && container is not { IsBypassed: true };
         (bool isAllowed, string reason) = isInternal
@@ -88,7 +90,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         EgressRoute? route = container?.FindRoute(address, wanted, status.Site);
         ExitHost? exit = isAllowed && container is { IsBypassed: false } ? route?.Exit : null;
         bool isUnlisted = container is not null && route is null;
-        bool isDryRun = status.IsDryRun && isUnlisted && !isInternal;
+        bool isDryRun = status.IsDryRun && isUnlisted && !isInternal && !isAllowed;
         string note = isDryRun ? PolicyProblems.DryRunNote : "";
         if (container is { IsBypassed: false, Bypass: { } bypass })
         {
@@ -99,6 +101,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         return new(networks[0].Name, endpoint.Title, name ?? $"{address}", place, isAllowed, reason + note)
         {
             DryRun = isDryRun,
+            NeedsLookup = isAllowed && isUnlisted && !container!.IsBypassed,
             Exit = exit?.Name,
             ExitUnreachable = exit is { IsDead: true },
             Address = name is null ? null : $"{address}",
@@ -106,7 +109,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         };
     }
 
-    private async Task<IPAddress> ResolveAsync(EndpointView endpoint, string name, CancellationToken cancellation)
+    private async Task<IPAddress[]> ResolveAsync(EndpointView endpoint, string name, CancellationToken cancellation)
     {
         EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
         if (status.Local.With(endpoint.Id)?.ProcessId is not (> 0 and int process))
@@ -114,8 +117,9 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             throw ControlException.NotFound($"{endpoint.Title} has no process to look {name} up in: give an address");
         }
 
-        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false)
-            ?? throw ControlException.NotFound($"'{name}' {Unresolved} {endpoint.Title}");
+        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false) is [_, ..] found
+            ? found
+            : throw ControlException.NotFound($"'{name}' {Unresolved} {endpoint.Title}");
     }
 
     private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(

@@ -76,7 +76,13 @@ internal sealed class EgressTrace : IFeatureTrace
             return TraceRun.Report(ends, [list], [], null);
         }
 
-        ends = ends with { To = ends.To with { Endpoint = answer!.Address ?? ends.To.Endpoint } };
+        if (answer!.NeedsLookup)
+        {
+            string why = $"nothing was sent: no lookup by {from.Name} has opened {answer.Address} yet";
+            return TraceRun.Report(ends, [list], [], why);
+        }
+
+        ends = ends with { To = ends.To with { Endpoint = answer.Address ?? ends.To.Endpoint } };
         bool isMeshHost = AddressText.Address(ends.To.Endpoint) is null;
         if (isMeshHost)
         {
@@ -89,6 +95,13 @@ internal sealed class EgressTrace : IFeatureTrace
             return TraceRun.Report(ends, [list], [], "only 'meshnet trace' connects to an outside address");
         }
 
+        return await ConnectAsync(ends, hosts, list, answer).ConfigureAwait(false);
+    }
+
+    private static async Task<TraceReport> ConnectAsync(
+        TraceEnds ends, ITraceHosts hosts, TraceStep list, PolicyAnswer answer)
+    {
+        TraceEnd from = ends.From;
         (TraceConnection? attempt, string silence) =
             await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port).ConfigureAwait(false);
         if (attempt?.Error is { } failure && answer.Exit is { } exit)

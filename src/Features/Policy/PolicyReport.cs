@@ -62,12 +62,18 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
                select new ConnectionRow(isInbound, one.Peer, one.Names, one.What, IsAllowed(one), one.Count, one.Last),
         ];
         int allowed = rows.Count(row => row.Allowed);
+        ConnectionRecord? watch = history.All.FirstOrDefault(
+            one => one.IsWatchTime && one.Owner.Name == owner.Name && one.Owner.Networks == owner.Networks);
+        string? exitList = owner.ExitList.Length > 0 ? owner.ExitList : null;
         string host = TracePair.NameOf(view, view.Self);
         return new(host, owner.Name, owner.Service, owner.Networks, owner.IsWatched || allowed > 0, rows)
         {
             Project = owner.Project,
             DryRun = egress.IsDryRun,
-            Egress = owner.ExitList.Length > 0 ? owner.ExitList : null,
+            Ended = true,
+            WatchedSeconds = watch?.Count,
+            Allow = watch?.Allow,
+            Egress = watch?.Egress ?? exitList,
             Incomplete = allowed >= ConnectionHistory.RecordsPerContainerMax
                 || history.All.Count(IsAllowed) >= ConnectionHistory.RecordsMax,
         };
@@ -82,6 +88,8 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         ];
         return access with
         {
+            Ended = false,
+            Invalid = listed?.List.Error is not null || AllowLabel.Read(container.Labels?.Allow ?? "").Problem != null,
             Allow = policy is null ? null : string.Join(", ", policy.LetsIn),
             Egress = listed?.List.ToString(),
             ExitHosts = exits.Length == 0 || listed!.IsBypassed ? null : string.Join(", ", exits.Distinct()),

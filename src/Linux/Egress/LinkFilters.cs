@@ -8,18 +8,25 @@ namespace MeshNet.Linux.Egress;
 /// <summary>Writes and removes the table and the interlock of each filtered link.</summary>
 internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 {
+    /// <limit of="Hosts" beyond="the oldest must look their names up again">
+    /// Ended or disconnected containers whose looked-up addresses are kept for their next link
+    /// </limit>
+    private const int UnlinkedMax = 128;
+
     private readonly Interlock _interlock = new(host);
 
     /// <summary>The inputs from which each link's table was last written, and the kernel's listing of it.</summary>
     private readonly Dictionary<int, (FilteredLink Link, EgressSite Site, string? Structure)> _written = [];
 
-    private readonly Dictionary<int, LearnedAddresses> _learned = [];
+    private readonly Dictionary<int, Learned> _learned = [];
+    private readonly Dictionary<string, Learned> _byContainer = [];
 
     private TimeSpan Now => clock.GetElapsedTime(0);
 
-    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _learned.GetValueOrDefault(link)?.All ?? [];
+    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) =>
+        _learned.GetValueOrDefault(link)?.Addresses.All ?? [];
 
-    /// <summary>Opens a lookup's addresses, if the link's list has the name.</summary>
+    /// <summary>Opens a lookup's addresses, if the link's list has the name or one that leads to it.</summary>
     /// <exception cref="NftablesException">The table is gone. The next one will have the addresses.</exception>
     public void Learn(int link, DnsLookup lookup)
     {
@@ -28,15 +35,25 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
             return;
         }
 
+        Learned learned = _learned[link];
         List<LearnedAddress> added = [];
-        foreach (EgressRule rule in written.Link.Named.Where(one => one.CoversName(lookup.Name)))
+        List<SetElement> aliases = [];
+        foreach (string pattern in NameSets.PatternsOf(written.Link))
         {
-            IEnumerable<LearnedAddress> all = lookup.Addresses.Select(one => new LearnedAddress(rule.Name!, one));
-            added.AddRange(all.Where(one => _learned[link].Add(one, written.Site, Now)));
+            if (DomainPattern.Matches(pattern, lookup.Name) || learned.Aliases.Has(pattern, lookup.Name, Now))
+            {
+                added.AddRange(learned.Addresses.Learn(pattern, lookup, written.Site, Now));
+                aliases.AddRange(learned.Aliases.Learn(pattern, lookup, Now));
+            }
         }
 
         NftablesBatch batch = new();
-        NameSets.Edit(written.Link, added, batch.AddElements);
+        foreach (int sibling in _written.Keys.Where(one => _learned[one] == learned))
+        {
+            NameSets.Edit(_written[sibling].Link, added, batch.AddElements);
+            batch.AddElements(TableName.Parse($"{LinkRules.TablePrefix}{sibling}"), LearnedAliases.Set, aliases);
+        }
+
         batch.Commit(host.Namespace, "open the addresses of a domain name");
     }
 
@@ -95,8 +112,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         }
 
         NftablesTable.Delete($"{LinkRules.TablePrefix}{link}", host.Namespace);
-        _written.Remove(link);
-        _learned.Remove(link);
+        ForgetLink(link);
     }
 
     private string? EnsureTable(FilteredLink filtered, EgressPlan plan)
@@ -110,12 +126,20 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         }
 
         NftablesBatch batch = new();
-        LearnedAddress[] open = [.. NameSets.Read(filtered, present)];
-        IReadOnlyCollection<LearnedAddress> learned = RefreshLearned(index, open, plan.Site);
+        Dictionary<LearnedAddress, long> open = NameSets.Read(filtered, present);
+        Learned names = FindLearned(filtered, present, plan.Site);
+        HashSet<IPAddress>? connected = null;
+        names.Addresses.Expire(
+            plan.Site, Now, open.GetValueOrDefault, address => (connected ??= ReadConnected()).Contains(address));
+        IReadOnlyCollection<LearnedAddress> learned = names.Addresses.All;
+
+        // The rules do not depend on the container, which may be known only after they are written.
+        filtered = filtered with { Container = "" };
         if (present is not null && _written.GetValueOrDefault(index) == (filtered, plan.Site, present.Structure))
         {
-            NameSets.Edit(filtered, open.Except(learned), batch.DeleteElements);
-            NameSets.Edit(filtered, learned.Except(open), batch.AddElements);
+            NameSets.Edit(filtered, open.Keys.Except(learned), batch.DeleteElements);
+            NameSets.Edit(filtered, learned.Except(open.Keys), batch.AddElements);
+            names.Aliases.Write(TableName.Parse(name), present, Now, batch);
             batch.Commit(host.Namespace, $"change elements of table {name}");
             return null;
         }
@@ -144,22 +168,46 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 
         batch.AddCommands($"table {name} {{\n{LinkRules.Body(filtered, plan, sources)}}}\n");
         NameSets.Edit(filtered, learned, batch.AddElements);
+        names.Aliases.Write(TableName.Parse(name), present: null, Now, batch);
         batch.Commit(host.Namespace, $"write table {name}");
         _written[index] = (filtered, plan.Site, Read(name)?.Structure);
         return $"wrote table {name}";
     }
 
-    /// <param name="open">The addresses in the link's table, which a new daemon takes over.</param>
-    private IReadOnlyCollection<LearnedAddress> RefreshLearned(int link, LearnedAddress[] open, EgressSite site)
+    /// <summary>Takes over what a former link of the container has learned, and what an earlier daemon has.</summary>
+    private Learned FindLearned(FilteredLink link, TableContents? table, EgressSite site)
     {
-        if (_learned.TryAdd(link, new()))
+        Learned? former = _learned.GetValueOrDefault(link.Link.Index);
+        Learned learned = former ?? new();
+        if (link is { Container.Length: > 0, Link.IsIngress: false } && link.Named.Any())
         {
-            Array.ForEach(open, one => _learned[link].Add(one, site, Now));
+            _byContainer.TryAdd(link.Container, learned);
+            learned = _byContainer[link.Container];
         }
 
-        HashSet<IPAddress>? connected = null;
-        _learned[link].Expire(site, Now, address => (connected ??= ReadConnected()).Contains(address));
-        return _learned[link].All;
+        if (learned != former)
+        {
+            _learned[link.Link.Index] = learned;
+            Array.ForEach([.. NameSets.Read(link, table).Keys], one => learned.Addresses.Adopt(one, site, Now));
+            learned.Aliases.Adopt(table);
+        }
+
+        return learned;
+    }
+
+    /// <summary>Keeps what a container without a link has learned: it may be between two networks.</summary>
+    private void ForgetLink(int link)
+    {
+        _written.Remove(link);
+        _learned.Remove(link, out Learned? learned);
+        learned?.UnlinkedAt = Now;
+        string[] unlinked =
+        [
+            .. _byContainer.Where(one => !_learned.ContainsValue(one.Value))
+                .OrderBy(one => one.Value.UnlinkedAt)
+                .Select(one => one.Key),
+        ];
+        Array.ForEach([.. unlinked.SkipLast(UnlinkedMax)], container => _byContainer.Remove(container));
     }
 
     /// <summary>The destinations of this host's connections. Another container's only delays an expiry.</summary>
@@ -172,4 +220,13 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 
     private TableContents? Read(string table) =>
         TableContents.Read(TableName.Parse(table), host.Namespace, (_, layout) => !layout.IsDynamic);
+
+    private sealed class Learned
+    {
+        public LearnedAddresses Addresses { get; } = new();
+
+        public LearnedAliases Aliases { get; } = new();
+
+        public TimeSpan UnlinkedAt { get; set; }
+    }
 }

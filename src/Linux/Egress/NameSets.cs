@@ -13,23 +13,26 @@ internal static class NameSets
 {
     private static readonly (string Ip, string Type)[] s_families = [("ip", "ipv4_addr"), ("ip6", "ipv6_addr")];
 
-    public static string Declarations(FilteredLink link) => string.Concat(
+    public static string Declarations(FilteredLink link) => LearnedAliases.Declaration + string.Concat(
         from pattern in PatternsOf(link)
         from family in s_families
-        select $"set {SetOf(pattern, family.Ip)} {{\ntype {family.Type}\n}}\n");
+        select $"set {SetOf(pattern, family.Ip)} {{\ntype {family.Type}\ncounter\n}}\n");
 
     public static string Lookups(FilteredLink link, string verdict) => string.Concat(
         from rule in link.Named
         from family in s_families
         let ports = rule.Ports is { } range ? $"{range.Protocol} dport {range.Numbers}" : ""
-        select $"{family.Ip} daddr @{SetOf(rule.Name!, family.Ip)} {ports} {verdict}\n");
+        select $"{ports} {family.Ip} daddr @{SetOf(rule.Name!, family.Ip)} {verdict}\n");
 
-    public static IEnumerable<LearnedAddress> Read(FilteredLink link, TableContents? table) =>
+    /// <returns>The open addresses, each with the packets that were sent to it.</returns>
+    public static Dictionary<LearnedAddress, long> Read(FilteredLink link, TableContents? table) => new(
         from pattern in PatternsOf(link)
         from family in s_families
-        from address in (table?.ElementsOf(SetOf(pattern, family.Ip)) ?? []).Select(AddressText.Address)
+        let set = SetOf(pattern, family.Ip)
+        from element in table?.ElementsOf(set) ?? []
+        let address = AddressText.Address(element)
         where address is not null
-        select new LearnedAddress(pattern, address);
+        select KeyValuePair.Create(new LearnedAddress(pattern, address), table!.PacketsOf(set, element)));
 
     /// <param name="edit">Adds elements to a transaction, or deletes them in it.</param>
     public static void Edit(
@@ -48,7 +51,7 @@ internal static class NameSets
         }
     }
 
-    private static IEnumerable<string> PatternsOf(FilteredLink link) => link.Named.Select(one => one.Name!).Distinct();
+    public static IEnumerable<string> PatternsOf(FilteredLink link) => link.Named.Select(one => one.Name!).Distinct();
 
     /// <summary>The next daemon finds a pattern's set by this name, however the list has changed.</summary>
     private static string SetOf(string pattern, string ip) =>

@@ -1,4 +1,5 @@
 using MeshNet.Linux.FirewallProbes;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Egress;
@@ -22,6 +23,7 @@ internal sealed class WatchTable(NetworkNamespace host)
         chain first_packet {
             ip ttl {{EgressProbe.TimeToLive}} th sport {{EgressProbe.DiscardPort}} accept
             ip ttl {{EgressProbe.TimeToLive}} udp dport {{EgressProbe.DiscardPort}} accept
+            {{ProbeTtl.Rules("accept")}}
             ip saddr @ip_watched ip daddr != 224.0.0.0/3 goto count_ip
             ip6 saddr @ip6_watched ip6 daddr != ff00::/8 goto count_ip6
         }

@@ -84,7 +84,7 @@ public sealed class NftablesTable(
             pair => pair.Key,
             pair => pair.Value.Union(UsableElements(present, pair.Key).Where(element => isKept(pair.Key, element))),
             StringComparer.Ordinal);
-        if (present is null || present.Structure != Expected.Structure)
+        if (present is null || IsOutdated(present))
         {
             Write(present, all);
             return present is null ? $"wrote table {name}" : $"restored table {name}";
@@ -98,6 +98,9 @@ public sealed class NftablesTable(
 
         return $"changed {(edits == 1 ? "1 element" : $"{edits} elements")} of table {name}";
     }
+
+    /// <summary>Whether more than elements differ, so that the table will be replaced.</summary>
+    internal bool IsOutdated(TableContents present) => present.Structure != Expected.Structure;
 
     /// <summary>Adds elements to the sets of an existing table, keeping those already there.</summary>
     /// <exception cref="NftablesException">There is no such table, or nftables rejected the change.</exception>

@@ -8,6 +8,7 @@ public sealed class TableContents
 {
     private readonly Dictionary<string, ImmutableSortedSet<string>> _sets = [];
     private readonly Dictionary<string, (long Packets, long Bytes)> _counters = [];
+    private readonly Dictionary<(string Set, string Element), long> _elementPackets = [];
 
     internal TableContents(TableListing listing)
     {
@@ -50,6 +51,8 @@ public sealed class TableContents
 
     public long PacketsOf(string counter) => _counters.GetValueOrDefault(counter).Packets;
 
+    public long PacketsOf(string set, string element) => _elementPackets.GetValueOrDefault((set, element));
+
     /// <returns>Null if there is no such table. One that is too large to list reads as empty, to be replaced.</returns>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     internal static TableContents? Read(
@@ -80,6 +83,10 @@ public sealed class TableContents
             }
 
             texts.Add(text);
+            if (element.Packets is { } packets)
+            {
+                _elementPackets[(name, text)] = packets;
+            }
         }
 
         Layouts[name] = layout;

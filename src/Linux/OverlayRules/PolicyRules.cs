@@ -1,3 +1,4 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 
@@ -119,6 +120,7 @@ internal static class PolicyRules
         {{CounterSet(ports, "oifname . ether saddr . meta l4proto . th dport")}}
         {{CounterSet(pings, "oifname . ether saddr")}}
         chain {{chain}} {
+            {{ProbeTtl.Rules(verdict)}}
             meta l4proto tcp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }
             meta l4proto udp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }
             meta l4proto sctp update @{{ports}} { oifname . ether saddr . meta l4proto . th dport }

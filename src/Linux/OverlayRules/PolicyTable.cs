@@ -32,7 +32,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
         _inherited = plan.KeepsUnknown
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
-        if (present is not null && !wanted.Keys.All(present.Sets.ContainsKey))
+        if (present is not null && table.IsOutdated(present))
         {
             // The table of an earlier version is replaced, and replies to open UDP flows must still pass (I3).
             wanted[PolicyRules.Asked] = present.ElementsOf(PolicyRules.Asked);

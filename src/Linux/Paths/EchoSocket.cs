@@ -73,6 +73,7 @@ public sealed class EchoSocket : IDisposable
     private void Configure(IPAddress? source)
     {
         _socket.Blocking = false;
+        _socket.Ttl = ProbeTtl.Value;
         _socket.SetRawSocketOption(_format.FilterOption.Level, _format.FilterOption.Name, _format.RepliesOnly());
         if (_format.Family == AddressFamily.InterNetworkV6)
         {

@@ -79,6 +79,7 @@ public sealed record EgressRule(IPNetwork? Subnet, bool IsInternet, PortRange? P
         string destination = Subnet switch
         {
             null => Name ?? Internet,
+            { PrefixLength: 0 } when IsInternet => Internet,
             { } single when single == Only(single.BaseAddress) => $"{single.BaseAddress}",
             { } subnet => $"{subnet}",
         };

@@ -5,6 +5,7 @@ public enum DnsType : ushort
 {
     None = 0,
     A = 1,
+    Cname = 5,
     Ptr = 12,
     Mx = 15,
     Txt = 16,

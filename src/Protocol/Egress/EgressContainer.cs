@@ -53,11 +53,16 @@ public sealed record EgressContainer(
         EgressRule? rule = List.Rules.FirstOrDefault(one => one.Covers(address, site.Local) && HasPort(one));
         string entry = $"{Source} has '{rule}'";
         bool isPublic = EgressRule.IsPublic(address, site.Local);
+        EgressRule? named = List.Rules.FirstOrDefault(one => name is not null && one.CoversName(name) && HasPort(one));
         return route switch
         {
             null when List.Error is { } error => (false, $"{Source} allows nothing, because {error}"),
             null when name is not null && !isPublic && List.Rules.Any(one => one.CoversName(name)) =>
                 (false, $"a name opens only public addresses, so add {address} to {Source}"),
+            null when named is not null && Learned.Length >= LearnedAddresses.CountMax =>
+                (false, $"{Source} has '{named}', but its names have too many addresses: see 'meshnet status'"),
+            null when named is not null =>
+                (true, $"{Source} has '{named}', but {address} stays closed until {Name} looks the name up"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
                 + $"--label '{EgressList.Label}={new EgressList([.. List.Rules, Missing()])}'"),
             { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>

@@ -34,6 +34,9 @@ public sealed record ContainerLink(int Index, string Name, bool IsIngress);
 /// <param name="IsRouted">The container is on a routed network, and replies from its address there.</param>
 public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes, bool IsRouted)
 {
+    /// <summary>The same for all links that a container has until it exits; empty while it is not known.</summary>
+    public string Container { get; init; } = "";
+
     /// <summary>The rules that have a domain name.</summary>
     public IEnumerable<EgressRule> Named => (Routes ?? []).Select(one => one.Rule).Where(rule => rule.Name is not null);
 }

@@ -79,7 +79,14 @@ public static class EgressProblems
         "egress-names-full",
         Severity.Critical,
         "the domain names in the egress list of container {container} have too many addresses, so new ones are refused",
-        Remedy.Steps("list the service's subnets, or 'internet', instead of the names"));
+        Remedy.Steps("list the service's subnets instead of the names"));
+
+    public static readonly ProblemType<string> NamesForgeable = new(
+        "egress-names-forgeable",
+        Severity.Notice,
+        "container {container} has NET_ADMIN, so it can answer its own lookup of a name in its egress list, "
+            + "and open any public address on that entry's ports",
+        Remedy.Steps("list addresses instead of domain names, or take the capability away"));
 
     public static readonly ProblemType<string> LabelsUnsaved = new(
         "egress-labels-unsaved",
@@ -99,6 +106,6 @@ public static class EgressProblems
     public static ImmutableArray<ProblemType> All =>
     [
         Invalid, NotEnforced, NamesFull, LabelsUnsaved, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced,
-        ExitDrops, Denied, SavedRuleset,
+        ExitDrops, Denied, SavedRuleset, NamesForgeable,
     ];
 }

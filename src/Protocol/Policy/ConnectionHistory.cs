@@ -54,13 +54,21 @@ public sealed class ConnectionHistory
         }
 
         Remove(All.OrderByDescending(one => (one.Last, one.Count))
-            .GroupBy(one => (one.Owner.Name, IsAllowed(one)))
+            .GroupBy(one => (one.Owner.Name, IsAllowed(one), one.IsWatchTime))
             .SelectMany(same => same.Skip(RecordsPerContainerMax)));
         Remove(All.OrderByDescending(one => (IsAllowed(one), one.Last)).Skip(RecordsMax));
     }
 
-    public void Expire(DateTimeOffset now) =>
-        Remove(All.Where(one => now - one.Last > (one.Owner.IsWatched ? WatchedLifetime : RefusalLifetime)));
+    /// <summary>An allowed connection stays while its container is watched, however rare it is.</summary>
+    public void Expire(DateTimeOffset now)
+    {
+        ILookup<(string, string), ConnectionRecord> watched =
+            All.Where(one => one.IsWatchTime && !IsOld(one)).ToLookup(one => (one.Owner.Name, one.Owner.Networks));
+        Remove(All.Where(IsOld)
+            .Where(one => !IsAllowed(one) || !watched.Contains((one.Owner.Name, one.Owner.Networks))));
+
+        bool IsOld(ConnectionRecord one) => now - one.Last > (one.Owner.IsWatched ? WatchedLifetime : RefusalLifetime);
+    }
 
     private static bool IsAllowed(ConnectionRecord record) => record.Outcome == ConnectionOutcome.Allowed;
 

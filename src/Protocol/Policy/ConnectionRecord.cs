@@ -51,6 +51,18 @@ public sealed record ConnectionRecord(
     /// <summary>The sender's service, or the domain names by which the container looked the address up.</summary>
     public ImmutableArray<string> Names { get; init; } = [];
 
+    /// <summary>In a record of watch time, the label <c>meshnet.allow</c>; null if there is none.</summary>
+    public string? Allow { get; init; }
+
+    /// <summary>In a record of watch time, the egress list; null if there is none.</summary>
+    public string? Egress { get; init; }
+
+    /// <summary>
+    /// The record counts the seconds for which its container was watched. No connection has this direction and outcome,
+    /// so version 0.5.0 shows it nowhere.
+    /// </summary>
+    public bool IsWatchTime => Direction == ConnectionDirection.Exit && Outcome == ConnectionOutcome.Allowed;
+
     /// <summary>Allowed connections are merged by name, as a service's containers and addresses change.</summary>
     public string Key =>
         $"{Owner.Name}\n{Owner.Networks}\n{(int)Direction}{(int)Outcome}\n{Network}\n{What}\n"
@@ -58,6 +70,9 @@ public sealed record ConnectionRecord(
 
     private bool IsAllowedByName =>
         !Names.IsEmpty && (!IPAddress.TryParse(Peer, out IPAddress? address) || EgressRule.IsPublic(address, []));
+
+    public static ConnectionRecord OfWatchTime(ConnectionOwner owner, long seconds, DateTimeOffset now) =>
+        new(owner, ConnectionDirection.Exit, ConnectionOutcome.Allowed, Peer: "", What: "", seconds, now);
 
     /// <exception cref="WireFormatException">The bytes are damaged.</exception>
     public static ConnectionRecord Decode(byte[] bytes)
@@ -78,6 +93,8 @@ public sealed record ConnectionRecord(
         {
             Network = reader.Text(),
             Names = [.. reader.Texts()],
+            Allow = reader.AtEnd ? null : reader.Texts().FirstOrDefault(),
+            Egress = reader.AtEnd ? null : reader.Texts().FirstOrDefault(),
         };
     }
 
@@ -98,6 +115,8 @@ public sealed record ConnectionRecord(
         writer.UInt32((uint)Last.ToUnixTimeSeconds());
         writer.Text(Network);
         writer.Texts(Names);
+        writer.Texts(Allow is null ? [] : [Allow]);
+        writer.Texts(Egress is null ? [] : [Egress]);
         return writer.ToArray();
     }
 }

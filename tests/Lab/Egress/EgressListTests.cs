@@ -102,9 +102,14 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     {
         const string List = "meshnet.egress=outside.example:80,28 udp/28";
         await Serve(Home, "asks", "--network", NatLab.Network, "-l", List);
-        await Serve(Home, "silent", "--network", NatLab.Network, "-l", List);
+        await Serve(Home, "silent", "--network", NatLab.Network, "-l", List, "--cap-add", "NET_ADMIN");
+        await Shows(Home, "meshnet status || true", "container silent has NET_ADMIN");
         await Shell(Home, $"docker run --rm --network {NatLab.Network} -l '{List}' lab curl -sS -m 20 outside.example");
 
+        await Shows(Edge, "meshnet trace silent outside.example:80", "nothing was sent");
+        await Shows(Home, "meshnet policy explain silent outside.example:80", "stays closed");
+        await Shell(Home, "docker exec asks nslookup outside.example.");
+        await Shell(Home, "docker network connect bridge asks; docker network disconnect bridge asks");
         await Shows(Edge, "meshnet trace asks outside.example:80", "it works");
         (await Nat[Home].MeshNet("policy", "explain", "asks", "outside.example:81"))
             .Complains("outside.example tcp/81");
@@ -198,7 +203,8 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         string options = $"--name nightly --network {NatLab.Network} -l meshnet.watch=true -l meshnet.egress={entry}";
         await Shows(Home, $"docker run --rm {options} lab {Whoami}", Nat[Edge].Address);
 
-        await Shows(Home, "meshnet policy suggest", $"meshnet.egress: '{entry} tcp/80'");
+        await Shows(Home, "meshnet policy suggest", $"what was seen: meshnet.egress: '{entry} tcp/80'");
+        await Shows(Home, "meshnet policy suggest", $"  meshnet.egress: '{entry}'");
     }
 
     [LongFact]
@@ -269,13 +275,15 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         Afterwards(() => Shell(Home, "docker rm -f base chosen inherited; docker rmi loose"));
         await Shell(Home, """
             docker create --name base lab sleep 1000
-            docker commit -c 'LABEL meshnet.egress=internet meshnet.allow=80' base loose
-            docker run -d --name chosen --network strict -l meshnet.egress=internet, -l meshnet.allow=81 loose
+            docker commit -c 'LABEL meshnet.egress=internet meshnet.allow=80 meshnet.ingress=8099' base loose
+            docker run -d --name chosen --network strict -l meshnet.egress=internet, -l meshnet.allow=81 \
+              -l meshnet.ingress=8099, loose
             docker run -d --name inherited --network strict loose
             """);
 
         await Shows(Home, Findings, "found container inherited has the label meshnet.allow from its image "
-            + "container inherited has the label meshnet.egress from its image.");
+            + "container inherited has the label meshnet.egress from its image "
+            + "container inherited has the label meshnet.ingress from its image.");
         await Shell(Home, $"docker exec chosen {Whoami}");
         await Shell(Home, "docker network disconnect strict inherited");
         await Shows(Home, Findings, "found .");

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace MeshNet.Lab.Tests;
 
 /// <summary>A proxy, an app that calls an outside API, and Redis, on three hosts from one Compose file.</summary>
@@ -45,6 +47,10 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
         _ = (await Lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
 
+        // None of these may add to the suggestion.
+        await Eventually.Prints("the trace works", () => Node1.MeshNet("trace", "proxy-1", "db-1:6379"), _ => true);
+        _ = (await Node3.MeshNet("trace", "db-1", "outside.example:80")).Output;
+
         string labels = await Eventually.Prints(
             "all hosts answer", () => Node3.MeshNet("policy", "suggest", "--project", "shop"), _ => true);
         (await Node3.MeshNet("policy", "suggest", "-p", "blog")).Complains("no container of project blog is watched");
@@ -63,7 +69,7 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
                 labels:
                   meshnet.allow: 'from:proxy tcp/80'
                   meshnet.egress: 'outside.example tcp/80'
-            """, labels);
+            """, Regex.Replace(labels, @" +# watched: \w+-1 for \d+ \w+\n +# add what .*\n", ""));
 
         CommandResult typo = await Node2.MeshNet("trace", "web-1", "nosuch.example:80");
         typo.Complains("meshnet: 'nosuch.example' is no container");

@@ -152,19 +152,46 @@ public sealed class EgressHostTests : IDisposable
         Assert.Equal([s_servers[0]], Reached());
     }
 
-    [PrivilegedFact]
-    public void An_address_closes_a_day_after_its_lookup_unless_it_has_a_connection()
+    [PrivilegedTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replaced_address_closes_after_a_day_without_packets_or_connections(bool isConnected)
     {
         using TestNamespace outside = ConnectOutside();
         EgressPlan plan = PlanOf("example.org");
         Assert.Empty(_rules.Ensure(plan).Faults);
         _rules.Learn(_link.Index, Lookup("example.org", s_servers));
+        _rules.Learn(_link.Index, Lookup("example.org", "203.0.113.3"));
         Assert.True(Reaches(_starting, s_servers[1]));
+        _clock.Elapsed = TimeSpan.FromHours(isConnected ? 0 : 23);
+        Assert.True(_rules.Ensure(plan).IsUnchanged);
+        if (!isConnected)
+        {
+            _host.Execute("conntrack", "-F");
+        }
 
         _clock.Elapsed = TimeSpan.FromHours(25);
         Assert.Empty(_rules.Ensure(plan).Faults);
 
         Assert.Equal([s_servers[1]], Reached());
+    }
+
+    [PrivilegedFact]
+    public void An_alias_counts_as_listed_for_its_ttl_also_after_a_restart()
+    {
+        using TestNamespace outside = ConnectOutside();
+        EgressPlan plan = PlanOf("example.org");
+        Assert.Empty(_rules.Ensure(plan).Faults);
+        _rules.Learn(_link.Index, Lookup("example.org") with { Aliases = [("cdn.example", TimeSpan.FromHours(1))] });
+        EgressHost next = new(_gateway, _clock);
+        Assert.Empty(next.Ensure(plan).Faults);
+
+        next.Learn(_link.Index, Lookup("cdn.example", s_servers[0]));
+        _clock.Elapsed = TimeSpan.FromMinutes(61);
+        next.Learn(_link.Index, Lookup("cdn.example", s_servers[1]));
+
+        Assert.True(next.Ensure(plan).IsUnchanged);
+        Assert.Equal([s_servers[0]], Reached());
     }
 
     [PrivilegedFact]

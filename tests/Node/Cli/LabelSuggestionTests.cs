@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MeshNet.Cli.Policy;
 using MeshNet.Contracts;
 
@@ -25,7 +26,28 @@ public sealed class LabelSuggestionTests
     {
         ContainerAccess mail = Web(To("203.0.113.1", "tcp/25", "mx.example")) with { Egress = "internet@edge" };
 
-        Assert.Equal("internet@edge tcp/25", LabelSuggestion.Of([mail])[0].Egress);
+        SuggestedLabels labels = LabelSuggestion.Of([mail])[0];
+
+        Assert.Equal("internet@edge", labels.Egress);
+        Assert.Contains("enough for what was seen: meshnet.egress: 'internet@edge tcp/25'", labels.Notes);
+    }
+
+    [Fact]
+    public void Present_rules_stay_and_the_unused_ones_are_named()
+    {
+        ContainerAccess web = Web(From("proxy", "tcp/80"), To("203.0.113.1", "tcp/443", "x.a.example")) with
+        {
+            Allow = "from:backup 22",
+            Egress = "*.a.example 443, b.example",
+            WatchedSeconds = 600,
+        };
+
+        SuggestedLabels labels = LabelSuggestion.Of([web, web with { Ended = true, Egress = "internet" }])[0];
+
+        Assert.Equal("from:backup tcp/22, from:proxy tcp/80", labels.Allow);
+        Assert.Equal("*.a.example tcp/443, b.example", labels.Egress);
+        Assert.Contains("kept, but not seen in use: from:backup tcp/22, b.example", labels.Notes);
+        Assert.StartsWith("watched: web-1 for 10 min", labels.Notes[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -52,7 +74,7 @@ public sealed class LabelSuggestionTests
                   meshnet.allow: ''
                   meshnet.egress: 'none'
 
-            """, $"{output}");
+            """, WithoutWatchNotes(output));
     }
 
     [Fact]
@@ -91,8 +113,11 @@ public sealed class LabelSuggestionTests
                   meshnet.allow: 'from:my_proxy tcp/80'
                   meshnet.egress: 'none'
 
-            """, $"{output}");
+            """, WithoutWatchNotes(output));
     }
+
+    private static string WithoutWatchNotes(StringWriter output) =>
+        Regex.Replace($"{output}", ".*# watched: .*\n.*certificate renewals.*\n", "");
 
     private static ContainerAccess Web(params ImmutableArray<ConnectionRow> rows) =>
         new("host", "web-1", "web", "shop", Watched: true, rows);

@@ -20,6 +20,7 @@ public sealed class DockerApiServerTests : IAsyncLifetime
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ConcurrentQueue<Exception> _defects = [];
+    private readonly EarlyTimers _time = new();
     private readonly HttpClient _client;
     private DockerApiServer _server;
     private MeshView? _view = View(s_front, Endpoint('f', "db", network: 2));
@@ -149,6 +150,17 @@ public sealed class DockerApiServerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_event_stream_outlasts_an_hour_without_events()
+    {
+        using StreamReader live = new(await _client.GetStreamAsync("/events"));
+
+        (await _time.First.Task)();
+        _changed!(View([]));
+
+        Assert.NotNull(await live.ReadLineAsync());
+    }
+
+    [Fact]
     public async Task A_client_that_reads_no_events_holds_nobody_up_and_its_stream_ends()
     {
         using StreamReader stalled = new(await _client.GetStreamAsync("/events"));
@@ -202,7 +214,7 @@ public sealed class DockerApiServerTests : IAsyncLifetime
         Assert.Contains("web1", await waiting, StringComparison.Ordinal);
     }
 
-    private DockerApiServer NewServer(SocketHandover? handover = null) => new(SocketPath, new(Watch, TimeProvider.System), _defects.Enqueue, handover);
+    private DockerApiServer NewServer(SocketHandover? handover = null) => new(SocketPath, new(Watch, _time), _defects.Enqueue, handover);
 
     private void Watch(Action<MeshView?> changed)
     {
@@ -211,4 +223,16 @@ public sealed class DockerApiServerTests : IAsyncLifetime
     }
 
     private async Task<JsonElement> Get(string path) => JsonElement.Parse(await _client.GetStringAsync(path));
+
+    private sealed class EarlyTimers : TimeProvider
+    {
+        /// <summary>Fires the first timer before its time.</summary>
+        public TaskCompletionSource<Action> First { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            First.TrySetResult(() => callback(state));
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

@@ -16,6 +16,7 @@ public sealed class DnsLookupFuzzTests
         DnsLookup lookup = DnsLookup.Read(s_reply)!;
 
         Assert.Equal("api.io 203.0.113.1", $"{lookup.Name} {Assert.Single(lookup.Addresses)}");
+        Assert.Equal(("cdn.api.io", TimeSpan.FromMinutes(1)), Assert.Single(lookup.Aliases));
     }
 
     [Fact]

@@ -24,6 +24,25 @@ public sealed class Keys_change
     }
 
     [Fact]
+    public void After_a_month_the_retired_key_is_gone_and_the_one_in_use_still_works()
+    {
+        StateMachineCluster cluster = new(3);
+        KeyId old = cluster.Keys(0).Primary;
+        Rotate(cluster, 2);
+        cluster.Pass(Soon);
+
+        cluster.Pass(TimeSpan.FromDays(6), step: TimeSpan.FromHours(1));
+        Assert.NotNull(cluster.Keys(0).Find(old));
+        cluster.Pass(TimeSpan.FromDays(25), step: TimeSpan.FromHours(1));
+        Assert.Null(cluster.Keys(0).Find(old));
+
+        Rotate(cluster, 1);
+        cluster.Pass(Soon);
+        AssertSettled(cluster);
+        Assert.Equal(0, cluster.Unheard);
+    }
+
+    [Fact]
     public void While_a_host_that_can_be_reached_lacks_the_key_nobody_uses_it()
     {
         StateMachineCluster cluster = new(3);

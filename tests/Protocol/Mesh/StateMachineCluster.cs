@@ -174,12 +174,12 @@ internal sealed class StateMachineCluster
 
     public object? Answer(long request) => _answers.GetValueOrDefault(request);
 
-    public void Pass(TimeSpan time)
+    public void Pass(TimeSpan time, TimeSpan? step = null)
     {
         TimeSpan end = Now + time;
         while (Now < end)
         {
-            Now += TimeSpan.FromMilliseconds(100);
+            Now += step ?? TimeSpan.FromMilliseconds(100);
             foreach (MeshStateMachine machine in _brains.Values)
             {
                 machine.Tick(Now);

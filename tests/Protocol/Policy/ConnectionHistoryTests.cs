@@ -31,6 +31,32 @@ public sealed class ConnectionHistoryTests
         Assert.Equal((named.Key, null), Assert.Single(_history.Unsaved));
     }
 
+    [Fact]
+    public void A_monthly_connection_stays_until_eight_days_after_the_watch()
+    {
+        _history.Add([s_call, ConnectionRecord.OfWatchTime(s_call.Owner, 60, s_call.Last.AddDays(25))]);
+
+        _history.Expire(s_call.Last.AddDays(32));
+        Assert.Contains(s_call, _history.All);
+
+        _history.Expire(s_call.Last.AddDays(34));
+        Assert.Empty(_history.All);
+    }
+
+    [Fact]
+    public void A_refusal_ends_an_hour_after_its_last_packet()
+    {
+        ConnectionRecord refusal =
+            s_call with { Owner = s_call.Owner with { IsWatched = false }, Outcome = ConnectionOutcome.Refused };
+        _history.Add([refusal, refusal with { Last = s_call.Last.AddMinutes(50) }]);
+
+        _history.Expire(s_call.Last.AddMinutes(100));
+        Assert.Equal(2, Assert.Single(_history.All).Count);
+
+        _history.Expire(s_call.Last.AddMinutes(111));
+        Assert.Empty(_history.All);
+    }
+
     [Theory]
     [InlineData(1, ConnectionHistory.RecordsPerContainerMax + 1)]
     [InlineData(20, ConnectionHistory.RecordsMax)]
@@ -56,7 +82,7 @@ public sealed class ConnectionRecordFuzzTests
     public void A_record_reads_back_and_a_damaged_one_is_read_or_rejected()
     {
         ConnectionRecord record =
-            new(new("a", "b", "c", true), default, default, "d", "e", 7, DateTimeOffset.UnixEpoch);
+            new(new("a", "b", "c", true), default, default, "d", "e", 7, DateTimeOffset.UnixEpoch) { Allow = "" };
         Assert.Equal(record, ConnectionRecord.Decode(record.Encode()) with { Names = record.Names });
         foreach (System.Random random in Fuzz.Rounds())
         {

@@ -327,8 +327,9 @@ internal sealed class DescribeActor : WorkQueueActor
 
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
-        _findings.Put(details, labels, IsOnMesh(details), stackOwner);
-        CheckImage(details);
+        NetworkRecord[] networks = NetworksOf(details);
+        _findings.Put(details, labels, networks, IsOnMesh(details), stackOwner);
+        CheckImage(details, networks);
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
@@ -348,19 +349,28 @@ internal sealed class DescribeActor : WorkQueueActor
         }
     }
 
-    /// <summary>Docker merges an image's labels into the container's, so only the image shows whose they are.</summary>
-    private void CheckImage(EngineContainerDetails container)
+    private NetworkRecord[] NetworksOf(EngineContainerDetails container)
     {
-        string name = container.Name;
         IEnumerable<EndpointId> attached =
             LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [];
-        (string Label, string Network)[] loose =
+        return
         [
             .. from network in _view!.Networks.Values
                where container.Endpoints.Any(one => _view.Bindings.GetValueOrDefault(one.NetworkId) == network.Id)
                    || attached.Any(network.Endpoints.ContainsKey)
-               from label in LabelChecks.Loosening(container.Labels, network.Record)
-               select (label, network.Record.Name),
+               select network.Record,
+        ];
+    }
+
+    /// <summary>Docker merges an image's labels into the container's, so only the image shows whose they are.</summary>
+    private void CheckImage(EngineContainerDetails container, NetworkRecord[] networks)
+    {
+        string name = container.Name;
+        (string Label, string Network)[] loose =
+        [
+            .. from network in networks
+               from label in LabelChecks.Loosening(container.Labels, network)
+               select (label, network.Name),
         ];
         if (loose.Length == 0 || container.ImageId.Length == 0)
         {

@@ -7,6 +7,13 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <summary>Finds the labels that do not do what their author must have meant.</summary>
 public static class LabelChecks
 {
+    /// <summary>A name gives a container that service's clients, and what allow rules grant the service.</summary>
+    private static readonly ImmutableArray<string> s_opening =
+    [
+        EngineNames.IngressLabel, EngineNames.ServiceLabel, EngineNames.NetworkLabel, EngineNames.PublishLabel,
+        EngineNames.AliasLabel, EngineNames.AliasesLabel,
+    ];
+
     /// <param name="stackOwner">The container whose network stack this one shares; null if it has its own.</param>
     public static IEnumerable<Problem> Of(EngineContainerDetails container, bool isOnMesh, string? stackOwner)
     {
@@ -23,10 +30,30 @@ public static class LabelChecks
             : $"give its containers the label {meant}"
         select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, place));
 
-    /// <summary>The labels that allow what the network's options forbid, or avoid its exit host.</summary>
+    /// <summary>Lookups pass through the container's own network stack, which NET_ADMIN controls.</summary>
+    public static Problem? FindForgeable(EngineContainerDetails container, NetworkRecord[] networks)
+    {
+        bool isForgeable = container.IsNetAdmin && networks
+            .Select(network => AccessLabels.Of(container.Labels).Egress ?? EgressContainer.ListOf(network))
+            .Any(list => list?.Rules.Any(rule => rule.Name is not null) == true);
+        return isForgeable ? EgressProblems.NamesForgeable.Raise(container.Name, container.Name) : null;
+    }
+
+    /// <summary>The labels that open what the network alone would not, or that change the exit host.</summary>
     public static IEnumerable<string> Loosening(ImmutableSortedDictionary<string, string> labels, NetworkRecord network)
     {
-        if (EgressContainer.ListOf(network) is { } limit && AccessLabels.Of(labels).Egress?.IsWithin(limit) == false)
+        bool isAttachedByLabel = labels.ContainsKey(EngineNames.NetworkLabel);
+        foreach (string label in s_opening.Where(one => labels.GetValueOrDefault(one, "").Trim().Length > 0))
+        {
+            if (isAttachedByLabel || !LabelNames.IsForJoining(label))
+            {
+                yield return label;
+            }
+        }
+
+        EgressList own = AccessLabels.Of(labels).Egress ?? EgressList.None;
+        bool hasExits = own.Rules.Any(rule => rule.Exits.Length > 0);
+        if (EgressContainer.ListOf(network) is { } limit ? !own.IsWithin(limit) : hasExits)
         {
             yield return EgressList.Label;
         }

@@ -47,7 +47,11 @@ public static class LabelProblems
         "image-label-loosens-network",
         Severity.Warning,
         "container {container} has the label {label} from its image, and it allows more than network {network} does",
-        Remedy.Steps("create it again with its own label {label}; to accept the image's value, add a comma to it"));
+        Remedy.Steps("create it again with its own label {label}; to accept the image's value, add a comma to it"))
+    {
+        Help = "The label loosens an egress list or a policy, uses an exit host, opens a port, joins a network, or "
+            + "takes a service's name.",
+    };
 
     public static readonly ProblemType<(string container, string reason)> ImageUnread = new(
         "image-not-inspected",
