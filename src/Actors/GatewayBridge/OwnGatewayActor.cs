@@ -156,7 +156,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             // An address has one holder, so a lease with the same one has outlived its container.
             Drop(other => other.Endpoint != request.Endpoint
                 && other.Nat?.Network == nat.Network
-                && other.Nat.Addresses == nat.Addresses);
+                && other.Nat.Addresses.Intersect(nat.Addresses).Any());
             gateway = nat.Ipv4Address is { } inside ? Ipv4.ToUnit(inside.Gateway) : null;
             _revision = Math.Max(_revision, request.Revision);
         }

@@ -69,7 +69,7 @@ internal sealed class JoinRequestActor(
             [created.Endpoint],
             new(join.SandboxPath, EngineResolver: true, ResolverFile: null),
             _container.Labels,
-            _options.OwnGateway || NatEndpoint.Of(view, created, join.IsIpv6Off) is not null),
+            _options.OwnGateway || NatEndpoint.Of(view, created) is not null),
         then);
 
     /// <summary>
@@ -149,7 +149,7 @@ internal sealed class JoinRequestActor(
         {
             RoutesMulticast = prepared.HasMulticast && IsFirst(view, created.Network, one => one.DriverOptions.Multicast),
             OtherSubnets = prepared.OtherSubnets,
-            Nat = NatEndpoint.Of(view, created),
+            Nat = NatEndpoint.Of(view, created, join.IsIpv6Off),
         };
         ConnectGatewayBridge request = new(created.Endpoint, _container.Id, ProcessId: 0, Ports: [])
         {

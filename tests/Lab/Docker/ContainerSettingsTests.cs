@@ -23,7 +23,7 @@ public sealed class ContainerSettingsTests : IAsyncLifetime
         ("label-one", "none -l meshnet.network=one"),
     ];
 
-    private readonly DockerLab _lab = DockerLab.Another(hosts: 2, "--underlay", "both", "--engine", "20.10,28");
+    private readonly DockerLab _lab = DockerLab.Another(hosts: 2, "--underlay", "both", "--engine", "20.10,newest");
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 
@@ -35,6 +35,13 @@ public sealed class ContainerSettingsTests : IAsyncLifetime
         _ = (await _lab.Hosts[0].CreateNetwork("two", "--ipv6")).Output;
         _ = (await _lab.Hosts[0].CreateNetwork("one", "--ipv6", "-o", "single-interface=true")).Output;
         await Task.WhenAll(_lab.Hosts.Select(Check));
+
+        // Since Docker 28, a bridge proxies the IPv6 clients of such a container.
+        LabHost newest = _lab.Hosts[1];
+        await Shell(newest, $"docker run -d --network one --sysctl {Ipv6Off} -p 8080:80 lab httpd -f -h /etc");
+        string address = await Shell(newest, "ip -6 -o address show dev eth0 scope global | grep -om1 'fd00[^/]*'");
+        await Eventually.Prints(
+            "IPv6 clients are served", () => _lab.Outside("curl", "-f", "-m2", $"[{address}]:8080/hosts"), _ => true);
     }
 
     private static async Task<string> Shell(LabHost host, string script) =>
