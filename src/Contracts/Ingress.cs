@@ -22,6 +22,11 @@ public sealed record IngressRow(
     public string? Unverified { get; init; }
 }
 
+/// <summary>The recent TCP connections of an ingress port that this host has led to its own containers.</summary>
+/// <param name="Ids">Their ids in conntrack.</param>
+/// <param name="IsComplete">False if there are too many to list.</param>
+public sealed record IngressConnections(ImmutableArray<long> Ids, bool IsComplete);
+
 /// <summary>An ingress port, and how it does on all hosts.</summary>
 /// <param name="Port">"80/tcp", or a range such as "27000-27019/udp".</param>
 /// <param name="Containers">The backends with their hosts, and the reason for any that gets no new connections.</param>

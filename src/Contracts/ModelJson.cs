@@ -30,6 +30,7 @@ namespace MeshNet.Contracts;
 [JsonSerializable(typeof(ContainerAccess[]))]
 [JsonSerializable(typeof(ConnectionReport))]
 [JsonSerializable(typeof(SuggestedLabels[]))]
+[JsonSerializable(typeof(IngressConnections))]
 [JsonSerializable(typeof(IngressRow[]))]
 [JsonSerializable(typeof(MeshIngressRow[]))]
 [JsonSerializable(typeof(BridgeRow[]))]

@@ -26,6 +26,7 @@ internal static class AskableRoutes
         ("GET", "/meshnet/connections"),
         ("GET", "/meshnet/egress/*/*"),
         ("GET", "/meshnet/ingress"),
+        ("GET", "/meshnet/ingress-connections/*"),
         ("GET", "/meshnet/bridges"),
         ("GET", "/meshnet/clients"),
         ("GET", "/meshnet/edges"),

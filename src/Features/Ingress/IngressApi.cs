@@ -1,6 +1,7 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
+using MeshNet.Diagnostics.Trace;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -17,6 +18,11 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
         JsonRoutes.Get(writing, "/meshnet/ingress", ModelJson.Default.IngressRowArray, context =>
                 _own.IngressAsync(context.RequestAborted))
             .Describe("Lists the ingress ports, and whether they work on this host");
+        JsonRoutes.Get(writing, "/meshnet/ingress-connections/{port}", ModelJson.Default.IngressConnections, context =>
+                _own.ArrivalsAsync(TraceTarget.ParsePort(JsonRoutes.Value(context, "port")), context.RequestAborted))
+            .Describe(
+                "Lists the recent connections of an ingress port to this host's containers",
+                new RouteParameter("port", "A TCP port", "443"));
         JsonRoutes.Get(reading, "/meshnet/survey/ingress", ModelJson.Default.MeshIngressRowArray, context =>
             _ingress.GetAsync("", () => IngressAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists the ingress ports, and on which hosts they work")

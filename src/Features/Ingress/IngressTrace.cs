@@ -64,7 +64,15 @@ internal sealed class IngressTrace : IFeatureTrace
             ? EndAt(view, view.Self)
             : TracePair.Show(view, TraceSearch.FindOne(view, from));
         string network = view.Networks[service.Members[0].Network].Record.Name;
-        return new(network, start, EndAt(view, entry)) { Port = $"{port}", Feature = Name };
+        IEnumerable<NodeId> serving = service.Members.Where(member => !member.Endpoint.IsOnDeadHost)
+            .Select(member => member.Host)
+            .Distinct();
+        return new(network, start, EndAt(view, entry))
+        {
+            Port = $"{port}",
+            Feature = Name,
+            Replicas = [.. serving.Select(host => EndAt(view, host))],
+        };
     }
 
     /// <summary>The entry host connects to its own port first, which tells a fault behind it from one before.</summary>
@@ -89,14 +97,34 @@ internal sealed class IngressTrace : IFeatureTrace
         string? unverified = row?.Unverified;
         foreach (TraceEnd client in new[] { entry, ends.From }.Distinct().TakeWhile(_ => steps[^1].Fault is null))
         {
-            (TraceConnection? attempt, string silence) =
-                await ConnectionCheck.AskAsync(hosts, client, client, entry, ends.Port).ConfigureAwait(false);
-            ConnectionCheck check = ConnectionCheck.Of(client, entry, ends.Port!, attempt, silence);
+            ConnectionCheck check = await ConnectAsync(ends, client, hosts).ConfigureAwait(false);
             steps.Add(check.Step);
             unverified ??= check.Unverified;
         }
 
         return TraceRun.Report(ends, steps, [], unverified);
+    }
+
+    private static async Task<ConnectionCheck> ConnectAsync(TraceEnds ends, TraceEnd client, ITraceHosts hosts)
+    {
+        TraceEnd entry = ends.To;
+        ArrivalCheck arrival = await ArrivalCheck.BeginAsync(hosts, ends).ConfigureAwait(false);
+        (TraceConnection? attempt, string silence) =
+            await ConnectionCheck.AskAsync(hosts, client, client, entry, ends.Port).ConfigureAwait(false);
+        ConnectionCheck check = ConnectionCheck.Of(client, entry, ends.Port!, attempt, silence);
+        if (!check.HasConnected)
+        {
+            return check;
+        }
+
+        string reason = $"answers {client.Name}, but no container of its service got that connection";
+        Problem stray = PortFails.Raise(entry.Node, (ends.Port!, entry.Node, reason));
+        return await arrival.HasArrivedAsync().ConfigureAwait(false) switch
+        {
+            true => check,
+            false => new(TraceStep.Of(entry.Node, check.Step.Matter, "", stray)),
+            null => check with { Unverified = "the containers' hosts cannot confirm that one of them answered" },
+        };
     }
 
     /// <returns>Null for a host behind NAT, whose address may be that of another machine at this site.</returns>

@@ -138,6 +138,12 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
         Assert.Equal("public", await Shell(Edge, Visits($"{Nat[Edge].Address}:8022")));
         Assert.Equal("private", await Shell(Home, Visits("192.168.1.10:8022")));
 
+        string trace = $"meshnet trace {at}:8022";
+        string detour = $"OUTPUT -d {Nat[Edge].Address} -p tcp --dport 8022 -j DNAT --to 192.168.1.10:8023";
+        await Eventually.Prints(trace, () => Nat[Home].Exec(trace.Split(' ')), all => all.Contains("it works"));
+        string misled = await Shell(Home, $"iptables -t nat -I {detour}; ! {trace} 2>&1; iptables -t nat -D {detour}");
+        Assert.Contains("no container of its service got that connection", misled);
+
         // The entry host goes on forwarding while its daemon is down.
         await KillDaemon(Edge);
         await Shell(Home, "docker rm -f public");

@@ -103,6 +103,9 @@ internal sealed class FakeControl
 
     public Task<IngressRow[]> IngressAsync(CancellationToken cancellation) => Task.FromResult(Ingress);
 
+    public Task<IngressConnections> ArrivalsAsync(PortRange port, CancellationToken cancellation) =>
+        Task.FromResult(new IngressConnections([1], IsComplete: true));
+
     public TimeSpan? LastSeen(NodeId host) => Members.Any(member => member.Id == host && member.Status == MemberStatus.Dead) ? TimeSpan.FromSeconds(200) : null;
 
     public Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) => Task.FromResult<PolicyRow[]>([]);
