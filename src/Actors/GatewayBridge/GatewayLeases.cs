@@ -3,6 +3,13 @@ namespace MeshNet.Actors.GatewayBridge;
 /// <summary>The containers on MeshNet's gateway bridge, with their address and port allocation.</summary>
 internal sealed class GatewayLeases
 {
+    /// <limit of="Containers" beyond="the others get a new address when they start again">
+    /// Stopped containers whose address on MeshNet's gateway bridge is remembered
+    /// </limit>
+    private const int EndedMax = 1024;
+
+    /// <summary>The newest comes last.</summary>
+    private readonly List<GatewayLease> _ended = [];
     private uint _lastAddress;
 
     public ImmutableSortedDictionary<EndpointId, GatewayLease> All { get; private set; } =
@@ -14,7 +21,12 @@ internal sealed class GatewayLeases
         _lastAddress = All.IsEmpty ? 0 : All.Values.Max(lease => lease.Address);
     }
 
-    public void Remove(EndpointId endpoint) => All = All.Remove(endpoint);
+    public void Remove(EndpointId endpoint)
+    {
+        _ended.Add(All[endpoint]);
+        _ended.RemoveRange(0, Math.Max(0, _ended.Count - EndedMax));
+        All = All.Remove(endpoint);
+    }
 
     public void AddUser(EndpointId lease, EndpointId user) =>
         All = All.SetItem(lease, All[lease] with { Users = [.. All[lease].Users.Union([user]).Order()] });
@@ -28,9 +40,12 @@ internal sealed class GatewayLeases
             return false;
         }
 
-        All = used.Users.Length == 1
-            ? All.Remove(used.Endpoint)
-            : All.SetItem(used.Endpoint, used with { Users = used.Users.Items.Remove(user) });
+        All = All.SetItem(used.Endpoint, used with { Users = used.Users.Items.Remove(user) });
+        if (used.Users.Length == 1)
+        {
+            Remove(used.Endpoint);
+        }
+
         return true;
     }
 
@@ -95,7 +110,8 @@ internal sealed class GatewayLeases
             return $"the id of another endpoint begins with the same nine digits as {request.Endpoint}: start the container again";
         }
 
-        uint? address = former?.Address ?? GatewayAddresses.Next(subnet, _lastAddress, others.Select(lease => lease.Address).ToHashSet());
+        uint? known = former?.Address ?? FormerAddress(request.ContainerId, request.Nat, subnet);
+        uint? address = known ?? GatewayAddresses.Next(subnet, _lastAddress, others.Select(lease => lease.Address).ToHashSet());
         if (address is not { } chosen)
         {
             return $"all {subnet.Size - 3} addresses of the gateway bridge's subnet {subnet} are taken";
@@ -106,7 +122,8 @@ internal sealed class GatewayLeases
             return refusal;
         }
 
-        _lastAddress = chosen;
+        _lastAddress = known is null ? chosen : _lastAddress;
+        _ended.RemoveAll(ended => ended.Address == chosen);
         All = All.SetItem(request.Endpoint, new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports)
         {
             IsBeside = isBeside,
@@ -117,6 +134,16 @@ internal sealed class GatewayLeases
             Users = former?.Namespace == sandbox ? former.Users : [request.Endpoint],
         });
         return null;
+    }
+
+    /// <summary>A restarted container has its id again, and a recreated one its address on its network.</summary>
+    private uint? FormerAddress(string containerId, NatEndpoint? nat, Block subnet)
+    {
+        GatewayLease[] usable = [.. _ended.Where(ended => subnet.Contains(ended.Address))];
+        GatewayLease? restarted = usable.LastOrDefault(ended =>
+            containerId != "" && ended.ContainerId == containerId && ended.Nat?.Network == nat?.Network);
+        GatewayLease? recreated = nat is null ? null : usable.LastOrDefault(one => one.Nat?.Addresses == nat.Addresses);
+        return (restarted ?? recreated)?.Address;
     }
 
     private static bool AreSettledFor(ImmutableArray<PublishedPort> settled, ImmutableArray<PublishedPort> wanted) =>

@@ -20,6 +20,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     private readonly ForwardRules _ipv6Forward = new(host, GatewayLinks.FullName, AddressFamily.InterNetworkV6);
     private readonly EngineGatewayRules _engineRules = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
+    private readonly LeaseFlows _flows = new(host);
 
     /// <summary>The leases that the overlays' namespaces were last set up for, perhaps by a previous daemon.</summary>
     private GatewayLease[] _translated = [];
@@ -31,6 +32,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     {
         InheritedGateway written = _leases.Read();
         _translated = [.. written.Leases];
+        _flows.Inherit(written.Leases);
         return written with { Subnet = _devices.Subnet() ?? written.Subnet };
     }
 
@@ -123,8 +125,10 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
         _last = plan;
         EnsureTranslations(plan, isTrusted: trusted is not null, result);
-        hostPorts.Reserve(plan, result);
         EnsureRules(plan, trusted, result);
+
+        // A UDP client that reached the proxy before the rules could stay with it.
+        hostPorts.Reserve(plan, result);
         EnsureIsolation(plan, trusted, result);
         return result;
     }
@@ -277,7 +281,11 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
     /// <summary>Deletes stale conntrack entries. Must run after the rules are in place, or a flow would be recreated under the old rules and keep them.</summary>
     private void DeleteStaleFlows(GatewayPlan plan, KernelResult result) =>
-        result.Try(KernelObject.Rules, "conntrack", () => hostPorts.DeleteStaleFlows(plan));
+        result.Try(KernelObject.Rules, "conntrack", () =>
+        {
+            _flows.Follow(plan);
+            hostPorts.DeleteStaleFlows(plan);
+        });
 
     private static bool IsIPv4(Route route) => route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetwork;
 }

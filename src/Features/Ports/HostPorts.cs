@@ -9,7 +9,7 @@ namespace MeshNet.Features.Ports;
 
 /// <summary>
 /// The one owner of the ports that MeshNet serves on this host. The gateway bridge and ingress each reserve their ports
-/// here, write their rules, and then have the stale flows deleted. Their actors call from different threads.
+/// here, and have the stale flows deleted once their rules stand. Their actors call from different threads.
 /// </summary>
 public sealed class HostPorts : IDisposable
 {
@@ -104,7 +104,7 @@ public sealed class HostPorts : IDisposable
     {
         lock (_lock)
         {
-            _flows.DeleteProxyReplies();
+            _flows.DeleteProxyReplies(_sockets.IngressPorts(range => range.Protocol == "udp"));
             _flows.Follow(_flows.Table.WithIngress(routes, IngressAddresses));
         }
     }
@@ -136,7 +136,7 @@ public sealed class HostPorts : IDisposable
     private IngressRoute Reserve(IngressRoute route, KernelResult result)
     {
         bool isLarge = RangeRules.IsLarge(route);
-        ushort[] former = _sockets.PortsOf(PortUse.Ingress, route.Ports);
+        HashSet<ushort> former = _sockets.IngressPorts(range => range == route.Ports);
         SortedSet<ushort> taken = isLarge ? [.. FindUsed(route.Ports).Except(former)] : [];
         if (route is { Protocol: "udp", Further: > 0 })
         {

@@ -14,6 +14,8 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
     /// <summary>Resyncs are 5 s apart, so these cover the two minutes for which the proxy remembers a client.</summary>
     private const int RechecksPerChange = 24;
 
+    private const FlowPorts BothPorts = FlowPorts.Destination | FlowPorts.Source;
+
     private int _rechecks;
 
     /// <summary>The table that the kernel's rules and flows follow.</summary>
@@ -27,26 +29,32 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
         if (changed.Length > 0)
         {
             HashSet<IPAddress> own = OwnAddresses();
+            Func<byte, ushort, bool> hasChanged = IsPortOf(changed);
             using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
-            flows.Delete(
-                from flow in flows.List(IsPortOf(changed), AddressFamily.Unspecified)
-                where own.Contains(flow.Destination) || IPAddress.IsLoopback(flow.Destination)
-                where table.IsStale(Table, NameOf(flow.Protocol), flow.Destination, flow.Port, flow.Responder)
-                select flow);
+            ILookup<bool, ConntrackEntry> stale = flows.List(hasChanged, AddressFamily.Unspecified, BothPorts)
+                .ToLookup(flow => IsStaleInbound(flow) || IsStaleOutbound(flow));
+            flows.Delete([.. stale[true], .. FindDisplaced(stale[false], table, own)]);
+
+            bool IsStaleInbound(ConntrackEntry flow) => hasChanged(flow.Protocol, flow.Port)
+                && (own.Contains(flow.Destination) || IPAddress.IsLoopback(flow.Destination))
+                && table.IsStale(Table, NameOf(flow.Protocol), flow.Destination, flow.Port, flow.Responder);
+
+            bool IsStaleOutbound(ConntrackEntry flow) =>
+                hasChanged(flow.Protocol, flow.SourcePort) && IsFromServer(flow, Table) && !IsFromServer(flow, table);
         }
 
         Table = table;
-        _rechecks = changed.Any(ForwardsUdpOverIpv6) ? RechecksPerChange : _rechecks;
+        _rechecks = changed.Any(claim => claim.Use == PortUse.Ingress) ? RechecksPerChange : _rechecks;
     }
 
     /// <summary>
     /// If the proxy replies just after a flow's entry was deleted, the kernel tracks a new flow from the port to the
     /// client. The client's datagrams then count as replies, which skip DNAT, and the client would stay with the proxy.
     /// </summary>
-    public void DeleteProxyReplies()
+    /// <param name="ports">The UDP ports at which the ingress proxy listens.</param>
+    public void DeleteProxyReplies(HashSet<ushort> ports)
     {
-        PortClaim[] claims = [.. Table.Claims.Where(ForwardsUdpOverIpv6)];
-        if (_rechecks == 0 || claims.Length == 0)
+        if (_rechecks == 0 || ports.Count == 0)
         {
             return;
         }
@@ -54,12 +62,36 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
         _rechecks--;
         HashSet<IPAddress> own = OwnAddresses();
         using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
-        flows.Delete(flows.List(IsPortOf(claims), AddressFamily.InterNetworkV6, bySourcePort: true)
-            .Where(flow => own.Contains(flow.Source)));
+        ILookup<bool, ConntrackEntry> stale = flows.List(IsOfProxy, AddressFamily.Unspecified, BothPorts)
+            .ToLookup(flow => own.Contains(flow.Source) && ports.Contains(flow.SourcePort) && HasDnat(flow));
+        if (stale.Contains(true))
+        {
+            flows.Delete([.. stale[true], .. FindDisplaced(stale[false], Table, own)]);
+        }
+
+        bool IsOfProxy(byte protocol, ushort port) => protocol == (byte)ProtocolType.Udp && ports.Contains(port);
+
+        bool HasDnat(ConntrackEntry reply) => Table.OwnerOf("udp", reply.Source, reply.SourcePort) is { } owner
+            && owner.Responders.Any(address => address.AddressFamily == reply.Source.AddressFamily);
     }
 
-    private static bool ForwardsUdpOverIpv6(PortClaim claim) => claim is { Use: PortUse.Ingress, Ports.Protocol: "udp" }
-        && claim.Responders.Any(address => address.AddressFamily == AddressFamily.InterNetworkV6);
+    /// <summary>A server may call its peers from its port, as with SIP, and so occupy the host's port too.</summary>
+    private static bool IsFromServer(ConntrackEntry flow, PortTable table) =>
+        table.IsServedBy(flow.Source, NameOf(flow.Protocol), flow.SourcePort);
+
+    /// <summary>
+    /// A server that calls a peer before its port opens gets a random port if the peer is already sending. Both
+    /// directions then start anew, unless another container or program has the port towards that peer.
+    /// </summary>
+    private static IEnumerable<ConntrackEntry> FindDisplaced(
+        IEnumerable<ConntrackEntry> flows, PortTable table, HashSet<IPAddress> own) => flows
+            .Where(flow => flow.Protocol == (byte)ProtocolType.Udp)
+            .GroupBy(flow => own.Contains(flow.Destination)
+                ? (flow.Source, flow.SourcePort, flow.Port)
+                : (flow.Destination, flow.Port, flow.SourcePort))
+            .Where(withPeer => withPeer.All(flow => flow.TranslatedSourcePort != flow.SourcePort))
+            .Where(withPeer => withPeer.Any(flow => IsFromServer(flow, table)))
+            .SelectMany(withPeer => withPeer);
 
     private static Func<byte, ushort, bool> IsPortOf(PortClaim[] claims)
     {

@@ -23,8 +23,8 @@ internal sealed class PortSockets(NetworkNamespace host)
         .Where(one => PortClaim.Overlap(one.Address, port.HostAddress))
         .Max(one => (PortUse?)one.Use);
 
-    public ushort[] PortsOf(PortUse use, PortRange range) =>
-        [.. _open.Keys.Where(one => one.Use == use && one.Range == range).Select(one => one.Port)];
+    public HashSet<ushort> IngressPorts(Func<PortRange, bool> isWanted) =>
+        [.. _open.Keys.Where(one => one.Use == PortUse.Ingress && isWanted(one.Range)).Select(one => one.Port)];
 
     /// <summary>Opens the socket unless it is open, and leads its new clients by the route.</summary>
     /// <returns>Null, or the error.</returns>

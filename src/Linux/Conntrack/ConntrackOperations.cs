@@ -27,11 +27,24 @@ public sealed class ConntrackOperations : IDisposable
     /// <summary>The connections of one address family that match a protocol and port. The table may hold hundreds of thousands; the rest cost no memory.</summary>
     /// <param name="isWanted">Receives the protocol number, and the port or 0 if the protocol has none.</param>
     /// <param name="family">Unspecified for both.</param>
-    /// <param name="bySourcePort">Match the port that the first packet came from, instead of the one that it went to.</param>
+    /// <param name="ports">Which of a flow's ports may match.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
-    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork, bool bySourcePort = false)
+    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork, FlowPorts ports = FlowPorts.Destination)
     {
         ArgumentNullException.ThrowIfNull(isWanted);
+        return Dump(family, (asked, _) =>
+            (ports.HasFlag(FlowPorts.Destination) && isWanted(asked.Protocol, asked.Port))
+            || (ports.HasFlag(FlowPorts.Source) && isWanted(asked.Protocol, asked.SourcePort)));
+    }
+
+    /// <summary>Removes the flows of every protocol that these addresses have opened or answer.</summary>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public void DeleteOf(IReadOnlySet<IPAddress> addresses) => Delete(Dump(
+        AddressFamily.Unspecified,
+        (asked, reply) => addresses.Contains(new(asked.Source)) || addresses.Contains(new(reply.Source))));
+
+    private List<ConntrackEntry> Dump(AddressFamily family, Func<Tuple, Tuple, bool> isWanted)
+    {
         NetlinkWriter request = new();
         using (request.Message(IPCTNL_MSG_CT_GET, 0))
         {
@@ -42,7 +55,7 @@ public sealed class ConntrackOperations : IDisposable
         return _socket.Dump(
             request,
             "list tracked connections",
-            (in NetlinkMessage message, [MaybeNullWhen(false)] out ConntrackEntry entry) => TryRead(message, isWanted, bySourcePort, out entry));
+            (in NetlinkMessage message, [MaybeNullWhen(false)] out ConntrackEntry entry) => TryRead(message, isWanted, out entry));
     }
 
     /// <summary>The port that a local socket's client sent to, before DNAT.</summary>
@@ -120,11 +133,11 @@ public sealed class ConntrackOperations : IDisposable
     }
 
     private static bool TryRead(
-        in NetlinkMessage message, Func<byte, ushort, bool> isWanted, bool bySourcePort, [MaybeNullWhen(false)] out ConntrackEntry entry)
+        in NetlinkMessage message, Func<Tuple, Tuple, bool> isWanted, [MaybeNullWhen(false)] out ConntrackEntry entry)
     {
         entry = null;
         if (message.Type != IPCTNL_MSG_CT_NEW || !TryReadTuple(message, CTA_TUPLE_ORIG, out Tuple asked)
-            || !isWanted(asked.Protocol, bySourcePort ? asked.SourcePort : asked.Port))
+            || !TryReadTuple(message, CTA_TUPLE_REPLY, out Tuple reply) || !isWanted(asked, reply))
         {
             return false;
         }
@@ -142,12 +155,18 @@ public sealed class ConntrackOperations : IDisposable
             }
         }
 
-        if (id.IsEmpty || !TryReadTuple(message, CTA_TUPLE_REPLY, out Tuple reply))
+        if (id.IsEmpty)
         {
             return false;
         }
 
-        entry = new(asked.Protocol, new(asked.Destination), asked.Port, tuple, id, zone) { Source = new(asked.Source), Responder = new(reply.Source) };
+        entry = new(asked.Protocol, new(asked.Destination), asked.Port, tuple, id, zone)
+        {
+            Source = new(asked.Source),
+            SourcePort = asked.SourcePort,
+            TranslatedSourcePort = reply.Port,
+            Responder = new(reply.Source),
+        };
         return true;
     }
 
@@ -204,6 +223,14 @@ public sealed class ConntrackOperations : IDisposable
     }
 }
 
+/// <summary>The ports of a flow's first packet, before NAT.</summary>
+[Flags]
+public enum FlowPorts
+{
+    Destination = 1,
+    Source = 2,
+}
+
 /// <summary>A conntrack entry, described by its original direction.</summary>
 /// <param name="Protocol">Its IP protocol number: 6 is TCP, 17 UDP.</param>
 /// <param name="Destination">The first packet's destination, before NAT.</param>
@@ -213,6 +240,11 @@ public sealed record ConntrackEntry(
 {
     /// <summary>The first packet's source, before NAT.</summary>
     public IPAddress Source { get; init; } = IPAddress.None;
+
+    public ushort SourcePort { get; init; }
+
+    /// <summary>The port to which replies go, which differs from the source port if NAT found that taken.</summary>
+    public ushort TranslatedSourcePort { get; init; }
 
     /// <summary>The source of replies, which differs from the destination after DNAT.</summary>
     public IPAddress Responder { get; init; } = Destination;

@@ -128,14 +128,13 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         edits.Remove(overlay.Netlink, link, result);
     }
 
-    /// <summary>A recreated container has the same address but another lease, and may use the same UDP ports.</summary>
+    /// <summary>The next container with one of these addresses may have another lease.</summary>
     private static void ForgetFlows(MountedNamespace overlay, IPAddress[] ended)
     {
-        foreach (AddressFamily family in ended.Select(address => address.AddressFamily).Distinct())
+        if (ended.Length > 0)
         {
             using ConntrackOperations connections = ConntrackOperations.Open(overlay.Namespace);
-            connections.Delete(connections.List((protocol, _) => protocol == (byte)ProtocolType.Udp, family)
-                .Where(entry => ended.Contains(entry.Source) || ended.Contains(entry.Responder)));
+            connections.DeleteOf(ended.ToHashSet());
         }
     }
 }

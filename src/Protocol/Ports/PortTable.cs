@@ -15,6 +15,9 @@ public sealed class PortTable
     public PortClaim? OwnerOf(string protocol, IPAddress? address, ushort port) =>
         Claims.FirstOrDefault(claim => claim.Covers(protocol, address, port));
 
+    public bool IsServedBy(IPAddress responder, string protocol, ushort port) =>
+        Claims.Any(claim => claim.Ports.Contains(protocol, port) && claim.Responders.Contains(responder));
+
     public PortTable WithPublished(GatewayPlan plan)
     {
         IEnumerable<PortClaim> published =

@@ -97,6 +97,17 @@ public sealed class OwnGatewayTests : ActorTestKit
     }
 
     [Fact]
+    public void A_stopped_containers_address_goes_back_to_it_and_to_no_other()
+    {
+        Connect(1, 101);
+        Disconnect(1);
+        Connect(2, 102);
+        Connect(1, 101);
+
+        Assert.Equal([Subnet.Start + 2, Subnet.Start + 3], Status().Leases.Select(lease => lease.Address));
+    }
+
+    [Fact]
     public void A_container_that_is_started_again_keeps_its_address_in_its_new_sandbox()
     {
         Connect(1, 101);

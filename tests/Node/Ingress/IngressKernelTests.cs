@@ -299,6 +299,31 @@ public sealed class IngressKernelTests : IDisposable
     }
 
     [PrivilegedFact]
+    public void A_udp_server_that_calls_its_peer_gets_its_port_back_and_leaves_it_to_a_successor()
+    {
+        using Socket peer = Serve(_world.Outside, Any(5060), SocketType.Dgram);
+        peer.SendTo([1], new IPEndPoint(HostAddress, 8080));
+        using Socket first = Serve(_world.Containers[0].Inside, Any(8080), SocketType.Dgram);
+        using Socket second = Serve(_world.Containers[1].Inside, Any(8080), SocketType.Dgram);
+        Assert.NotEqual(8080, Call(first));
+
+        _kernel.Apply([new("udp", 8080, [])]);
+        _kernel.Apply([Here(0, "udp") with { Port = 8080 }]);
+        Assert.Equal(8080, Call(first));
+
+        _kernel.Apply([Here(1, "udp") with { Port = 8080 }]);
+        Assert.Equal(8080, Call(second));
+
+        int Call(Socket server)
+        {
+            EndPoint seen = new IPEndPoint(OutsideAddress, 5060);
+            server.SendTo([1], seen);
+            peer.ReceiveFrom(new byte[1], ref seen);
+            return ((IPEndPoint)seen).Port;
+        }
+    }
+
+    [PrivilegedFact]
     public void A_port_has_one_owner_even_if_both_features_ask_at_once()
     {
         PublishedPort port = new("tcp", null, 80, 80);
