@@ -55,6 +55,9 @@ internal static class EgressRules
             {{EgressTag.Is(EgressVerdict.NewLink)}} goto new_link
             ct direction reply goto pass
             {{EgressTag.Is(EgressVerdict.RepliesOnly)}} drop
+            # A listed peer must learn the MTU of a single-interface network.
+            ct state related icmp type destination-unreachable icmp code frag-needed goto pass
+            ct state related icmpv6 type packet-too-big goto pass
             goto refuse
         }
         chain prerouting {

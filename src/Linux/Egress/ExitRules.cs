@@ -83,6 +83,8 @@ internal static class ExitRules
                 type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
                 {{isTagged}} goto send
                 {{FirewallMark.IsExitConnection}} meta mark set 0 ct direction reply goto replies
+                # An egress list passes "fragmentation needed" without a tag.
+                {{isSent}} ct state related ip daddr set ct mark {{Map(transit, MarkOf, NextHop)}}
             }
             chain restore {
                 oifname {{TransitRules.Links}} ip daddr set ct original ip daddr accept
@@ -141,6 +143,7 @@ internal static class ExitRules
             {{destinations.Chains}}
             chain offer {
                 ct direction reply accept
+                {{IsServed}} ct state related icmp type destination-unreachable icmp code frag-needed accept
                 meta mark & {{FirewallMark.Accepted}} != 0 accept
                 ct state invalid drop
                 {{lookup}}

@@ -18,7 +18,7 @@ public static class GatewayObjects
         new(KernelPlace.Host, DeclaredKind.Link, GatewayLinks.Bridge, "the gateway bridge"),
         new(KernelPlace.Host, DeclaredKind.Link, $"{GatewayLinks.Prefix}*", "a container's veth on that bridge"),
         new(KernelPlace.Network, DeclaredKind.Link, $"{GatewayLinks.NatEndPrefix}*", SingleInterface),
-        new(KernelPlace.Network, DeclaredKind.Routing, "table *", $"{SingleInterface}, with a rule for each container"),
+        new(KernelPlace.Network, DeclaredKind.Routing, "table *", $"{SingleInterface}, with rules for each container"),
         Table(KernelPlace.Network, NatRules.Table, SingleInterface, NatRules.Body),
         Table(
             KernelPlace.Network,

@@ -18,7 +18,12 @@ namespace MeshNet.Linux.GatewayBridge;
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
 {
-    private const uint RulePriority = 1000;
+    // The priorities of the routing rules.
+    private const uint BySource = 1000;
+    private const uint Unmarked = 1001;
+    private const uint ByMark = 1002;
+
+    private const uint MainTable = 254;
 
     /// <summary>Makes or repairs one lease's veth, with its addresses and routes.</summary>
     /// <param name="port">The host's end of the veth, if there is one.</param>
@@ -60,18 +65,15 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
             return;
         }
 
-        (GatewayLease Lease, IPAddress Inside, IPAddress Outside)[] all =
-        [
-            .. from lease in plan.Leases.Values
-               where lease.Nat?.Network == network
-               from address in lease.Nat!.Addresses
-               select (lease, address.Own.Address, plan.OutsideOf(lease, address).Own),
-        ];
-        PolicyRule[] rules = [.. all.Select(one => RuleOf(one.Lease, one.Inside))];
-        IPAddress[] ended = [.. ListRules(overlay).Except(rules).Select(rule => rule.Source!.Value.BaseAddress)];
+        GatewayLease[] leases = [.. plan.Leases.Values.Where(lease => lease.Nat?.Network == network)];
+        (GatewayLease Lease, IPAddress Inside)[] all =
+            [.. from lease in leases from address in lease.Nat!.Addresses select (lease, address.Own.Address)];
+        PolicyRule[] rules = [.. all.SelectMany(one => RulesOf(one.Lease, one.Inside)).Distinct()];
+        IPAddress[] ended =
+            [.. ListRules(overlay).Except(rules).Select(rule => rule.Source?.BaseAddress).OfType<IPAddress>()];
         PlanDiffer.Apply(overlay.Netlink, result, new() { Rules = [.. rules], PrunesRule = IsOfLease });
         NftablesTable table = new(NatRules.Table, [], NatRules.Body, overlay.Namespace);
-        result.Edited(table.Ensure(NatRules.Elements([.. all.Select(one => (one.Inside, one.Outside))])));
+        result.Edited(table.Ensure(NatRules.Elements(plan, leases)));
         EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Lease.Nat!.Mac)), result);
         ForgetFlows(overlay, ended);
     }
@@ -98,18 +100,23 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         }
     }
 
-    private static bool IsOfLease(PolicyRule rule) => rule is { Priority: RulePriority, Source: not null };
+    private static bool IsOfLease(PolicyRule rule) => rule.Priority is BySource or Unmarked or ByMark;
 
     private static IEnumerable<PolicyRule> ListRules(MountedNamespace overlay) =>
         new[] { AddressFamily.InterNetwork, AddressFamily.InterNetworkV6 }
             .SelectMany(overlay.Netlink.Rules.List)
             .Where(IsOfLease);
 
-    private static PolicyRule RuleOf(GatewayLease lease, IPAddress inside) =>
-        new(inside.AddressFamily, RulePriority, lease.Address) { Source = PlannedLink.Alone(inside).Subnet };
+    /// <summary>Only the namespace's own packets have a mark, so the rest need not pass a second rule for each lease.</summary>
+    private static PolicyRule[] RulesOf(GatewayLease lease, IPAddress inside) =>
+    [
+        new(inside.AddressFamily, BySource, lease.Address) { Source = PlannedLink.Alone(inside).Subnet },
+        new(inside.AddressFamily, Unmarked, MainTable) { Mark = 0 },
+        new(inside.AddressFamily, ByMark, lease.Address) { Mark = lease.Address },
+    ];
 
     /// <summary>
-    /// The route in the main table is for the namespace's own packets, such as "fragmentation needed".
+    /// The namespace's own packets need a route in the main table before <see cref="NatRules"/> can choose their link.
     /// </summary>
     private static Route[] RoutesOf(GatewayLease lease, IPAddress gateway)
     {

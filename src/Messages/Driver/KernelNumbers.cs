@@ -224,7 +224,7 @@ public static class LinkMark
 
 /// <summary>
 /// MeshNet's routing tables. In the clients' namespace, each client's number is a table and a mark. In an overlay's
-/// namespace, each container's address on the gateway bridge is a table.
+/// namespace, each container's address on the gateway bridge is a table and a mark.
 /// </summary>
 public static class RoutingTable
 {

@@ -21,8 +21,11 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
     private static readonly (string Name, string Alias)[] s_localBridges = [("a-local", "db"), ("z-local", "cache")];
 
     [Fact]
-    public Task Every_way_to_attach_behaves_as_the_bridge() =>
-        Compare([.. SubnetCases.All, .. DnsCases.All, .. VirtualIpCases.All, .. new FirewallCases(Lab).All]);
+    public Task Every_way_to_attach_behaves_as_the_bridge() => Compare(
+    [
+        .. SubnetCases.All, .. new GatewayCases(Lab).All, .. DnsCases.All, .. VirtualIpCases.All,
+        .. new FirewallCases(Lab).All,
+    ]);
 
     [Fact]
     public Task Real_programs_answer_through_every_kind_of_port_as_on_the_bridge() => Compare(
