@@ -7,6 +7,9 @@ services:
 networks:
   both:
     driver: meshnet
+    driver_opts:
+      # Outbound traffic and published ports get IPv6 too.
+      single-interface: "true"
     enable_ipv6: true
     ipam:
       driver: meshnet

@@ -72,6 +72,12 @@ public sealed record EngineContainerDetails(
     /// <summary>In the engine's notation: <c>80/tcp</c>.</summary>
     public ImmutableArray<string> ExposedPorts { get; init; } = [];
 
+    /// <summary>It has <c>-P</c>.</summary>
+    public bool PublishesAll { get; init; }
+
+    /// <summary>Docker shows ports for it, as in <c>docker ps</c>.</summary>
+    public bool ListsPorts { get; init; }
+
     /// <summary>The path of its network namespace while it runs; empty if the engine does not report it.</summary>
     public string SandboxPath { get; init; } = "";
 

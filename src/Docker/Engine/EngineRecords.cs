@@ -94,6 +94,8 @@ internal static class EngineRecords
             HasListedPorts = Ports(details.NetworkSettings?.Ports).Any(),
             StopSignal = StopSignal.Parse(details.Config?.StopSignal ?? ""),
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
+            PublishesAll = details.HostConfig?.PublishAllPorts == true,
+            ListsPorts = details.NetworkSettings?.Ports?.Count > 0,
             SandboxPath = details.NetworkSettings?.SandboxKey ?? "",
             Runtime = details.HostConfig?.Runtime ?? "",
             NetworkMode = details.HostConfig?.NetworkMode ?? "",

@@ -21,6 +21,7 @@ public static class GatewayFeature
         [
             GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
             GatewayProblems.OldHost, GatewayProblems.PortMissesServer, GatewayProblems.Ipv6Confined,
+            GatewayProblems.RandomPortUnlisted, GatewayProblems.TraefikPortUnlisted,
         ]),
         new ProblemFeature("Firewall",
         [
@@ -41,7 +42,7 @@ public static class GatewayFeature
         (_, _) => new EgressMtuActor(new EgressMtu(host.Gateway.Namespace).KeepAsync)));
 
     public static readonly Feature Notices = new(host => FeatureActor.Of(
-        "two-interfaces", (_, _) => new TwoInterfacesActor(host.Engine, new InterfaceReader(host.Gateway))));
+        "interface-notices", (_, _) => new InterfaceNoticesActor(host.Engine, new InterfaceReader(host.Gateway))));
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []

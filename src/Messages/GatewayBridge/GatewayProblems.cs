@@ -46,6 +46,29 @@ public static class GatewayProblems
         Help = "A server that binds its hostname, as Next.js does by default, listens only on `eth0`.",
     };
 
+    public static readonly ProblemType<(string container, string network)> RandomPortUnlisted = new(
+        "random-port-unlisted",
+        Severity.Notice,
+        "container {container} has a random host port, which Docker cannot list on network {network}: choose the port, "
+            + "as in -p 8080:80, or create the network without single-interface=true",
+        Remedy.Inspect("meshnet status"))
+    {
+        MessageHasAdvice = true,
+        Help = "`docker port`, `docker compose port` and Testcontainers do not find the port. Status lists it.",
+    };
+
+    public static readonly ProblemType<(string container, string network)> TraefikPortUnlisted = new(
+        "traefik-port-unlisted",
+        Severity.Notice,
+        "Traefik on Docker's socket finds no port for container {container}, because Docker lists none on network "
+            + "{network}: add the label traefik.http.services.NAME.loadbalancer.server.port",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        MessageHasAdvice = true,
+        Help = "The network has `single-interface=true`, and Traefik answers 404. It finds exposed ports on a network "
+            + "with two interfaces, and through MeshNet's Docker API.",
+    };
+
     public static readonly ProblemType<string> Ipv6Confined = new(
         "ipv6-without-egress",
         Severity.Notice,

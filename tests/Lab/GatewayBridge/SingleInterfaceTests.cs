@@ -104,7 +104,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         // BusyBox's httpd binds only to a numeric address.
         const string AtHostname = "set -- $(hostname -i); httpd -f -p $1:80";
         await Shell(Edge, $"docker run -d --name named --network two -p 8021:80 lab sh -c '{AtHostname}'");
-        await Serve(Edge, "chat", "--network", "six", "-p", "8020:80");
+        await Serve(Edge, "chat", "--network", "six", "-p", "8020:80", "--expose", "81", "-P", "-l", "traefik.enable=true");
 
         await Shell(Edge, "docker exec chat ping -c 1 -W 5 2001:db8:113::10");
 
@@ -112,6 +112,8 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         await Shell(Edge, "docker exec chat ping -c 2 -W 5 -s 3000 2001:db8:113::10");
         Assert.Equal("chat", (await Nat.Lab.Outside("curl", "-sS", "-m", "5", "http://[2001:db8:205::10]:8020")).Output);
         await Shows(Edge, "meshnet status", "container named listens on 80/tcp only at its address on network two");
+        await Shows(Edge, "meshnet status", "container chat has a random host port");
+        await Shows(Edge, "meshnet status", "finds no port for container chat");
         await Shows(Edge, "meshnet status", "IPv6 cannot leave network two");
         await Shows(Edge, "! meshnet trace named [2001:db8:113::10]:80 2>&1", "[ipv6-without-egress]");
     }

@@ -15,8 +15,8 @@ public interface IInterfaceReader : IBlockingAdapter
     bool LacksIpv6Route(int processId);
 }
 
-/// <summary>Reports what works on Docker's bridge, and fails only because a container has two interfaces.</summary>
-public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
+/// <summary>Reports what works on Docker's bridge, and fails only because of how many interfaces a container has.</summary>
+public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
@@ -25,12 +25,12 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
 
-    /// <summary>By container id. Published ports never change, so each container is inspected once.</summary>
-    private readonly SortedDictionary<string, ImmutableArray<PublishedPort>> _ports = new(StringComparer.Ordinal);
+    /// <summary>By container id. Ports and labels never change, so each run of a container is inspected once.</summary>
+    private readonly SortedDictionary<string, Inspected> _known = new(StringComparer.Ordinal);
     private LocalContainers _local = LocalContainers.None;
     private bool _isInspecting;
 
-    public TwoInterfacesActor(IEngine engine, IInterfaceReader reader)
+    public InterfaceNoticesActor(IEngine engine, IInterfaceReader reader)
     {
         _engine = engine;
         _reader = reader;
@@ -43,8 +43,7 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
 
     private IEnumerable<LocalContainer> Candidates => _local.All.Where(container =>
         container is { ProcessId: > 0, HasExited: false }
-        && container.Networks.Any(network => !network.Internal)
-        && !container.Networks.Any(network => network.HasNatGateway));
+        && container.Networks.Any(network => !network.Internal));
 
     protected override void PreStart()
     {
@@ -66,39 +65,52 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
             return;
         }
 
-        if (Candidates.FirstOrDefault(container => !_ports.ContainsKey(container.Id)) is { Id: var id })
+        if (Candidates.FirstOrDefault(IsUnknown) is { } next)
         {
             _isInspecting = true;
             Await(
-                _engine.InspectContainerAsync(id, CancellationToken.None),
-                details => new Inspected(id, PublishedPorts.Read(details?.Ports ?? []).Ports, Error: null),
-                failure => new Inspected(id, [], failure.Message));
+                _engine.InspectContainerAsync(next.Id, CancellationToken.None),
+                details => new Inspected(next, details, Error: null),
+                failure => new Inspected(next, Details: null, failure.Message));
             return;
         }
 
-        string[] ended = [.. _ports.Keys.Except(Candidates.Select(container => container.Id))];
-        Array.ForEach(ended, gone => _ports.Remove(gone));
+        string[] ended = [.. _known.Keys.Except(Candidates.Select(container => container.Id))];
+        Array.ForEach(ended, gone => _known.Remove(gone));
         _problems.Report([.. Candidates.SelectMany(Examine).DistinctBy(problem => problem.Key)]);
     }
+
+    private bool IsUnknown(LocalContainer container) =>
+        _known.GetValueOrDefault(container.Id)?.Container.ProcessId != container.ProcessId;
 
     private void OnInspected(Inspected inspected)
     {
         _isInspecting = false;
         if (inspected.Error is { } error)
         {
-            _log.Debug("container {0}: its published ports are not known yet: {1}", inspected.Id, error);
+            _log.Debug("container {0}: its ports are not known yet: {1}", inspected.Container.Id, error);
             return;
         }
 
-        _ports[inspected.Id] = inspected.Ports;
+        _known[inspected.Container.Id] = inspected;
         Check();
     }
 
     private Problem[] Examine(LocalContainer container)
     {
+        if (_known[container.Id].Details is not { } details)
+        {
+            return [];
+        }
+
+        if (container.Networks.FirstOrDefault(network => network.HasNatGateway) is { } single)
+        {
+            return [.. UnlistedPorts.NoticesOf(details, single.Name)];
+        }
+
         try
         {
-            return [.. UnreachedPorts(container), .. ConfinedIpv6(container)];
+            return [.. UnreachedPorts(container, details), .. ConfinedIpv6(container)];
         }
         catch (IOException ended)
         {
@@ -107,8 +119,8 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
         }
     }
 
-    private IEnumerable<Problem> UnreachedPorts(LocalContainer container) =>
-        from same in _ports[container.Id].GroupBy(port => port.Protocol)
+    private IEnumerable<Problem> UnreachedPorts(LocalContainer container, EngineContainerDetails details) =>
+        from same in PublishedPorts.Read(details.Ports).Ports.GroupBy(port => port.Protocol)
         let listeners = _reader.Listeners(container.ProcessId!.Value, same.Key)
             .Where(socket => !IPAddress.IsLoopback(socket.Address))
             .ToLookup(socket => socket.Port, socket => socket.Address)
@@ -124,5 +136,5 @@ public sealed class TwoInterfacesActor : TaskActor, IWithTimers, IBlocks
         where network is { Ipv6: not null, Internal: false } && _reader.LacksIpv6Route(container.ProcessId!.Value)
         select GatewayProblems.Ipv6Confined.Raise(network.Name, network.Name);
 
-    private sealed record Inspected(string Id, ImmutableArray<PublishedPort> Ports, string? Error);
+    private sealed record Inspected(LocalContainer Container, EngineContainerDetails? Details, string? Error);
 }
