@@ -90,16 +90,16 @@ public sealed class HostPorts : IDisposable
         }
     }
 
-    /// <inheritdoc cref="PortFlows.Follow"/>
+    /// <inheritdoc cref="PortFlows.Follow(PortTable)"/>
     public void DeleteStaleFlows(GatewayPlan plan)
     {
         lock (_lock)
         {
-            _flows.Follow(_flows.Table.WithPublished(plan));
+            _flows.Follow(plan);
         }
     }
 
-    /// <inheritdoc cref="PortFlows.Follow"/>
+    /// <inheritdoc cref="PortFlows.Follow(PortTable)"/>
     public void DeleteStaleFlows(ImmutableArray<IngressRoute> routes)
     {
         lock (_lock)

@@ -1,5 +1,6 @@
 using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Ingress;
 using MeshNet.Protocol.Ports;
 
 namespace MeshNet.Features.Ports;
@@ -16,6 +17,7 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
 
     private const FlowPorts BothPorts = FlowPorts.Destination | FlowPorts.Source;
 
+    private PortClaim[] _withdrawn = [];
     private int _rechecks;
 
     /// <summary>The table that the kernel's rules and flows follow.</summary>
@@ -32,7 +34,7 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
             Func<byte, ushort, bool> hasChanged = IsPortOf(changed);
             using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
             ILookup<bool, ConntrackEntry> stale = flows.List(hasChanged, AddressFamily.Unspecified, BothPorts)
-                .ToLookup(flow => IsStaleInbound(flow) || IsStaleOutbound(flow));
+                .ToLookup(flow => IsStaleInbound(flow) || IsStaleOutbound(flow) || BlocksNewOwner(flow, table, own));
             flows.Delete([.. stale[true], .. FindDisplaced(stale[false], table, own)]);
 
             bool IsStaleInbound(ConntrackEntry flow) => hasChanged(flow.Protocol, flow.Port)
@@ -73,6 +75,43 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
 
         bool HasDnat(ConntrackEntry reply) => Table.OwnerOf("udp", reply.Source, reply.SourcePort) is { } owner
             && owner.Responders.Any(address => address.AddressFamily == reply.Source.AddressFamily);
+    }
+
+    /// <summary>
+    /// Docker takes a port from one network before it moves the container's route to the next. A call in between would
+    /// keep the port from Docker, so the withdrawn ports are checked once more, at the gateway's next pass.
+    /// </summary>
+    /// <inheritdoc cref="Follow(PortTable)"/>
+    public void Follow(GatewayPlan plan)
+    {
+        PortTable former = Table;
+        Follow(former.WithPublished(plan));
+        if (_withdrawn.Length > 0)
+        {
+            using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
+            flows.Delete(flows.List(IsPortOf(_withdrawn), AddressFamily.Unspecified, FlowPorts.Source)
+                .Where(flow => _withdrawn.Any(claim => claim.Responders.Contains(flow.Source)))
+                .Where(flow => !IsFromServer(flow, Table)));
+        }
+
+        _withdrawn = [.. former.Claims.Except(Table.Claims).Where(claim => claim.Ports.Protocol == "udp")];
+    }
+
+    /// <summary>
+    /// The port may come from Docker, whose container's calls are still masqueraded to it. A large range is left out,
+    /// because it contains the random ports of ordinary clients.
+    /// </summary>
+    private bool BlocksNewOwner(ConntrackEntry flow, PortTable table, HashSet<IPAddress> own)
+    {
+        bool isMasqueraded = own.Contains(flow.TranslatedSource) && !own.Contains(flow.Source);
+        if (!isMasqueraded || flow.Protocol != (byte)ProtocolType.Udp || IsFromServer(flow, table))
+        {
+            return false;
+        }
+
+        PortClaim? owner = table.OwnerOf("udp", flow.TranslatedSource, flow.TranslatedSourcePort);
+        return owner is { Use: not PortUse.Forwarded, Ports.Count: <= RangeRules.ReservedMax }
+            && Table.OwnerOf("udp", flow.TranslatedSource, flow.TranslatedSourcePort) is null;
     }
 
     /// <summary>A server may call its peers from its port, as with SIP, and so occupy the host's port too.</summary>

@@ -164,6 +164,7 @@ public sealed class ConntrackOperations : IDisposable
         {
             Source = new(asked.Source),
             SourcePort = asked.SourcePort,
+            TranslatedSource = new(reply.Destination),
             TranslatedSourcePort = reply.Port,
             Responder = new(reply.Source),
         };
@@ -242,6 +243,9 @@ public sealed record ConntrackEntry(
     public IPAddress Source { get; init; } = IPAddress.None;
 
     public ushort SourcePort { get; init; }
+
+    /// <summary>The address to which replies go, which differs from the source after a masquerade.</summary>
+    public IPAddress TranslatedSource { get; init; } = IPAddress.None;
 
     /// <summary>The port to which replies go, which differs from the source port if NAT found that taken.</summary>
     public ushort TranslatedSourcePort { get; init; }

@@ -65,6 +65,34 @@ public sealed class PublishedConnectionsTests
     }
 
     [PrivilegedFact]
+    public void A_call_from_a_ports_former_holder_keeps_it_from_nobody()
+    {
+        using GatewayWorld world = new();
+        world.Kernel.Apply(Plan(world.Lease(0), world.Lease(1)));
+        using Socket first = Listen(world.Containers[0]);
+        using Socket second = Listen(world.Containers[1]);
+        using Socket peer = world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
+        peer.Connect(new IPEndPoint(HostAddress, 53));
+        Call(first);
+
+        world.Kernel.Apply(Plan(world.Lease(0), world.Lease(1, Dns with { HostPort = 53 })));
+        Send(peer);
+        Assert.Equal(1, Receive(second));
+
+        world.Kernel.Apply(Plan(world.Lease(0), world.Lease(1)));
+        Call(second);
+        world.Kernel.Apply(Plan(world.Lease(0)));
+        Call(first);
+
+        // The peer is connected, so it hears only port 53.
+        void Call(Socket server)
+        {
+            server.SendTo([1], peer.LocalEndPoint!);
+            Assert.Equal(1, Receive(peer));
+        }
+    }
+
+    [PrivilegedFact]
     public void Other_connections_are_left_alone()
     {
         using GatewayWorld world = new();
