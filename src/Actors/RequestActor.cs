@@ -68,9 +68,13 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
             return;
         }
 
-        MeshActors rest = mesh with { JoinHooks = mesh.JoinHooks.RemoveAt(0) };
-        Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
-            Ask<Acknowledged>(mesh.JoinHooks[0], question(view), _ => AskJoinHooks(rest, question, then)));
+        Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => AskFrom(0, question(view)));
+
+        void AskFrom(int hook, ContainerJoining joining)
+        {
+            Action next = hook + 1 < mesh.JoinHooks.Length ? () => AskFrom(hook + 1, joining) : then;
+            Ask<Acknowledged>(mesh.JoinHooks[hook], joining, _ => next());
+        }
     }
 
     protected void Finish() => Context.Stop(Self);

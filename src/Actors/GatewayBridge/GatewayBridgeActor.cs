@@ -41,6 +41,7 @@ public sealed class GatewayBridgeActor : MatchingActor
         Receive<GetMeshView>(_ => Sender.Tell(_view!), _ => _view is not null);
         Receive<GetMeshView>(_ => { });
         Receive<ConnectGatewayBridge>(Connect);
+        Receive<ConnectEndpoint>(request => _own.Forward(request));
         Receive<DisconnectGatewayBridge>(request => _own.Forward(request));
         Receive<PublishPorts>(request => _own.Forward(request));
         Receive<CheckPorts>(request => _own.Forward(request));

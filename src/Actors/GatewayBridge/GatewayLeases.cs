@@ -56,7 +56,7 @@ internal sealed class GatewayLeases
     public ConnectGatewayBridge OfContainer(ConnectGatewayBridge request, ulong sandbox)
     {
         GatewayLease? former = All.Values.FirstOrDefault(lease =>
-            !lease.IsOfEndpoint && lease.Namespace == sandbox && lease.ContainerId == request.ContainerId);
+            lease.Kind is ProcessLease kind && kind.Namespace == sandbox && lease.ContainerId == request.ContainerId);
         return former is null || All.ContainsKey(request.Endpoint) ? request : request with
         {
             Endpoint = former.Endpoint,
@@ -71,16 +71,16 @@ internal sealed class GatewayLeases
     {
         PublishedPort[] published =
         [
-            .. All.Values.Where(lease => lease.IsOfEndpoint && lease.ContainerId == request.ContainerId)
+            .. All.Values.Where(lease => lease.Kind is EndpointLease && lease.ContainerId == request.ContainerId)
                 .SelectMany(lease => lease.Ports),
         ];
         return request.Ports.RemoveAll(wanted => published.Any(port => IsSettledFor(port, wanted)));
     }
 
     /// <summary>
-    /// Takes the request's ports from its container's other leases, since Docker has chosen this one.
+    /// Takes ports from a container's other leases, since Docker has chosen this one.
     /// </summary>
-    public void Withdraw(ConnectGatewayBridge request)
+    public void Withdraw(LeaseRequest request)
     {
         IEnumerable<GatewayLease> others = All.Values.Where(lease =>
             lease.Endpoint != request.Endpoint && lease.ContainerId == request.ContainerId && lease.ContainerId != "");
@@ -94,13 +94,21 @@ internal sealed class GatewayLeases
 
     /// <summary>Adds a container; idempotent. One that restarted under the same endpoint keeps its address.</summary>
     /// <returns>Null on success, else the reason.</returns>
-    public string? Add(
-        ConnectGatewayBridge request, ulong sandbox, Block subnet, bool isBeside, Func<PublishedPort, string?> portError)
+    public string? Add(LeaseRequest request, Block subnet, Func<PublishedPort, string?> portError)
     {
         GatewayLease? former = All.GetValueOrDefault(request.Endpoint);
-        if (former is not null && former.Namespace == sandbox && AreSettledFor(former.Ports, request.Ports))
+        LeaseKind? kept = (former?.Kind, request.Kind) switch
         {
-            All = All.SetItem(request.Endpoint, former with { ContainerId = request.ContainerId, ProcessId = request.ProcessId });
+            (EndpointLease known, EndpointLease) => known,
+
+            // A container that an earlier version connected keeps its interface.
+            (ProcessLease known, ProcessLease asked) when known.Namespace == asked.Namespace =>
+                known with { ProcessId = asked.ProcessId },
+            _ => null,
+        };
+        if (kept is not null && AreSettledFor(former!.Ports, request.Ports))
+        {
+            All = All.SetItem(request.Endpoint, former with { ContainerId = request.ContainerId, Kind = kept });
             return null;
         }
 
@@ -110,8 +118,9 @@ internal sealed class GatewayLeases
             return $"the id of another endpoint begins with the same nine digits as {request.Endpoint}: start the container again";
         }
 
-        uint? known = former?.Address ?? FormerAddress(request.ContainerId, request.Nat, subnet);
-        uint? address = known ?? GatewayAddresses.Next(subnet, _lastAddress, others.Select(lease => lease.Address).ToHashSet());
+        uint? reused = former?.Address ?? FormerAddress(request.ContainerId, NatOf(request.Kind), subnet);
+        uint? address = reused
+            ?? GatewayAddresses.Next(subnet, _lastAddress, others.Select(lease => lease.Address).ToHashSet());
         if (address is not { } chosen)
         {
             return $"all {subnet.Size - 3} addresses of the gateway bridge's subnet {subnet} are taken";
@@ -122,16 +131,14 @@ internal sealed class GatewayLeases
             return refusal;
         }
 
-        _lastAddress = known is null ? chosen : _lastAddress;
+        _lastAddress = reused is null ? chosen : _lastAddress;
         _ended.RemoveAll(ended => ended.Address == chosen);
-        All = All.SetItem(request.Endpoint, new(request.Endpoint, request.ContainerId, chosen, request.ProcessId, sandbox, ports)
+        LeaseKind kind = (kept, request.Kind) is (ProcessLease running, ProcessLease now)
+            ? running with { Role = now.Role }
+            : request.Kind;
+        All = All.SetItem(request.Endpoint, new(request.Endpoint, request.ContainerId, chosen, kind, ports)
         {
-            IsBeside = isBeside,
-
-            // A container that an earlier version connected keeps its interface.
-            Nat = former?.Namespace == sandbox ? former.Nat : request.Nat,
-            FirstInterface = request.FirstInterface,
-            Users = former?.Namespace == sandbox ? former.Users : [request.Endpoint],
+            Users = kept is null ? [request.Endpoint] : former!.Users,
         });
         return null;
     }
@@ -141,10 +148,13 @@ internal sealed class GatewayLeases
     {
         GatewayLease[] usable = [.. _ended.Where(ended => subnet.Contains(ended.Address))];
         GatewayLease? restarted = usable.LastOrDefault(ended =>
-            containerId != "" && ended.ContainerId == containerId && ended.Nat?.Network == nat?.Network);
-        GatewayLease? recreated = nat is null ? null : usable.LastOrDefault(one => one.Nat?.Addresses == nat.Addresses);
+            containerId != "" && ended.ContainerId == containerId && NatOf(ended.Kind)?.Network == nat?.Network);
+        GatewayLease? recreated =
+            usable.LastOrDefault(ended => nat is not null && NatOf(ended.Kind)?.Addresses == nat.Addresses);
         return (restarted ?? recreated)?.Address;
     }
+
+    private static NatEndpoint? NatOf(LeaseKind kind) => (kind as INatLease)?.Nat;
 
     private static bool AreSettledFor(ImmutableArray<PublishedPort> settled, ImmutableArray<PublishedPort> wanted) =>
         settled.Length == wanted.Length && settled.Zip(wanted).All(pair => IsSettledFor(pair.First, pair.Second));
@@ -154,6 +164,10 @@ internal sealed class GatewayLeases
             ? settled == wanted with { HostPort = settled.HostPort, LastHostPort = 0 }
             : settled == wanted;
 }
+
+/// <summary>A lease before it has its address and its host ports.</summary>
+internal sealed record LeaseRequest(
+    EndpointId Endpoint, string ContainerId, LeaseKind Kind, ImmutableArray<PublishedPort> Ports);
 
 /// <summary>Allocates gateway bridge addresses round-robin, so that a released address is reused as late as possible.</summary>
 internal static class GatewayAddresses

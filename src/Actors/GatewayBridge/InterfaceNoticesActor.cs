@@ -15,7 +15,7 @@ public interface IInterfaceReader : IBlockingAdapter
     bool LacksIpv6Route(int processId);
 }
 
-/// <summary>Reports what works on Docker's bridge, and fails only because of how many interfaces a container has.</summary>
+/// <summary>Reports what works on Docker's bridge, and fails because of how many interfaces a container has.</summary>
 public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);

@@ -42,6 +42,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         });
         Receive<ForwardingAsked>(OnForwardingAsked);
         Receive<ConnectGatewayBridge>(Connect);
+        Receive<ConnectEndpoint>(Connect);
         Receive<PublishPorts>(Publish);
         Receive<ReserveOwnGateway>(Reserve);
         Receive<CheckPorts>(Check);
@@ -55,6 +56,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
     /// <summary>A host that never had the bridge has nothing to remove.</summary>
     protected override bool IsReady => _subnet is not null || Applied is not null || !Faults.IsEmpty;
+
+    private GatewayStatus Status => new(_subnet, [.. _leases.All.Values]);
 
     protected override void PreStart()
     {
@@ -72,7 +75,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
     protected override GatewayPlan? Desire()
     {
-        bool needsIpv6 = _leases.All.Values.Any(lease => lease.Nat?.Ipv6Address is not null);
+        bool needsIpv6 = _leases.All.Values.Any(lease => lease.Kind is INatLease { Nat.Ipv6Address: not null });
         return _subnet is not { } subnet ? null : new(subnet, _leases.All)
         {
             Ipv6 = _settings.OwnIpv6Subnet ?? (needsIpv6 ? s_automaticIpv6 : null),
@@ -102,7 +105,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             StartOnce(LingerTimer, new Lingered(), _settings.Linger);
         }
 
-        Context.Parent.Tell(new GatewayStatus(_subnet, [.. _leases.All.Values]));
+        Context.Parent.Tell(Status);
     }
 
     private static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
@@ -112,17 +115,16 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         where network.Record.HasNatGateway && !network.Closing
         select GatewayProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
 
-    private bool HasEnded(GatewayLease lease)
-    {
-        if (!lease.IsOfEndpoint)
-        {
-            return _kernel.NamespaceOf(lease.ProcessId) != lease.Namespace;
-        }
+    private static object ReplyTo(string? refusal, object success) =>
+        refusal is null ? success : new Refused(refusal, RefusalCode.StepFailed);
 
-        return View is { KeepsUnknown: false } view
-            && view.Revision >= _revision
-            && view.Networks.GetValueOrDefault(lease.Nat!.Network)?.Endpoints.ContainsKey(lease.Endpoint) != true;
-    }
+    private bool HasEnded(GatewayLease lease) => lease.Kind switch
+    {
+        ProcessLease kind => _kernel.NamespaceOf(kind.ProcessId) != kind.Namespace,
+        EndpointLease kind when View is { KeepsUnknown: false } view && view.Revision >= _revision =>
+            view.Networks.GetValueOrDefault(kind.Nat.Network)?.Endpoints.ContainsKey(lease.Endpoint) != true,
+        _ => false,
+    };
 
     private void Drop(Func<GatewayLease, bool> isOver)
     {
@@ -132,20 +134,38 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         }
     }
 
+    /// <summary>An address has one holder, so a lease with the same one has outlived its container.</summary>
+    private void DropFormerHolder(EndpointId endpoint, NatEndpoint nat) => Drop(other => other.Endpoint != endpoint
+        && other.Kind is INatLease { Nat: var held }
+        && held.Network == nat.Network
+        && held.Addresses.Intersect(nat.Addresses).Any());
+
+    private void Connect(ConnectEndpoint request)
+    {
+        DropFormerHolder(request.Endpoint, request.Nat);
+        _revision = Math.Max(_revision, request.Revision);
+        IActorRef asker = Sender;
+        WithIpv6Forwarding(request.Nat, () => WithPools(() =>
+        {
+            LeaseRequest wanted = new(request.Endpoint, request.ContainerId, new EndpointLease(request.Nat), []);
+            string? refusal = Lease(wanted, request.Endpoint);
+            asker.Tell(ReplyTo(refusal, Status));
+        }));
+    }
+
     private void Publish(PublishPorts ports)
     {
-        if (_leases.All.GetValueOrDefault(ports.Endpoint) is not { IsOfEndpoint: true } lease)
+        if (_leases.All.GetValueOrDefault(ports.Endpoint) is not { Kind: EndpointLease } lease)
         {
             Sender.Tell(Acknowledged.Instance);
             return;
         }
 
         // The ports of a container that ended while the daemon was down must be free for its successor.
-        ConnectGatewayBridge request = new(lease.Endpoint, lease.ContainerId, 0, ports.Ports) { Nat = lease.Nat };
-        Drop(other => other.IsOfEndpoint && other != lease && HasEnded(other));
+        Drop(other => other.Kind is EndpointLease && other != lease && HasEnded(other));
+        LeaseRequest request = new(lease.Endpoint, lease.ContainerId, lease.Kind, ports.Ports);
         _leases.Withdraw(request);
-        Reconcile(Pass.Change);
-        Answer(request, isBeside: false, Sender);
+        Sender.Tell(ReplyTo(Lease(request, lease.Endpoint), Acknowledged.Instance));
     }
 
     private void Connect(ConnectGatewayBridge request)
@@ -153,29 +173,27 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         uint? gateway = _subnet is { } existing ? existing.Start + 1 : null;
         if (request.Nat is { } nat)
         {
-            // An address has one holder, so a lease with the same one has outlived its container.
-            Drop(other => other.Endpoint != request.Endpoint
-                && other.Nat?.Network == nat.Network
-                && other.Nat.Addresses.Intersect(nat.Addresses).Any());
+            DropFormerHolder(request.Endpoint, nat);
             gateway = nat.Ipv4Address is { } inside ? Ipv4.ToUnit(inside.Gateway) : null;
-            _revision = Math.Max(_revision, request.Revision);
         }
 
         request = request with { Ports = _leases.Unpublished(request) };
-        bool isBeside = request.ProcessId != 0 && _kernel.HasDefaultRoute(request.ProcessId, except: gateway);
-        if (isBeside && request.Ports.IsEmpty)
+        bool hasOtherRoute = _kernel.HasDefaultRoute(request.ProcessId, except: gateway);
+        if (hasOtherRoute && request.Ports.IsEmpty)
         {
             Sender.Tell(Acknowledged.Instance);
             return;
         }
 
         IActorRef asker = Sender;
-        WithIpv6Forwarding(request, () => WithPools(() => Answer(request, isBeside, asker)));
+        LeaseRole role = hasOtherRoute ? LeaseRole.PortsOnly : LeaseRole.DefaultRoute;
+        WithIpv6Forwarding(request.Nat, () => WithPools(() =>
+            asker.Tell(ReplyTo(LeaseToProcess(request, role), Acknowledged.Instance))));
     }
 
-    private void WithIpv6Forwarding(ConnectGatewayBridge request, Action then)
+    private void WithIpv6Forwarding(NatEndpoint? nat, Action then)
     {
-        if (request.Nat?.Ipv6Address is null || !_kernel.CanEnableIpv6Forwarding())
+        if (nat?.Ipv6Address is null || !_kernel.CanEnableIpv6Forwarding())
         {
             then();
             return;
@@ -243,39 +261,43 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             _ => new PoolsListed(null, then));
     }
 
-    private void Answer(ConnectGatewayBridge request, bool isBeside, IActorRef asker)
+    private string? LeaseToProcess(ConnectGatewayBridge request, LeaseRole role)
     {
-        string? refusal = Lease(request, isBeside);
-        asker.Tell(refusal is null ? Acknowledged.Instance : new Refused(refusal, RefusalCode.StepFailed));
-    }
-
-    private string? Lease(ConnectGatewayBridge request, bool isBeside)
-    {
-        bool isOfEndpoint = request is { Nat: not null, ProcessId: 0 };
-        if ((isOfEndpoint ? 0 : _kernel.NamespaceOf(request.ProcessId)) is not { } sandbox)
+        if (_kernel.NamespaceOf(request.ProcessId) is not { } sandbox)
         {
             return $"the container's process {request.ProcessId} is gone";
         }
 
-        bool takesIpv6 = _settings.OwnIpv6Subnet is not null || isOfEndpoint || request.Nat?.Ipv6Address is not null;
+        bool takesIpv6 = _settings.OwnIpv6Subnet is not null || request.Nat?.Ipv6Address is not null;
         if (!takesIpv6 && request.Ports.FirstOrDefault(port => port.HostAddress is { AddressFamily: AddressFamily.InterNetworkV6 }) is { } port)
         {
             return $"cannot publish on {port.HostAddress}, because {GatewayLinks.FullName} carries only IPv4: publish on an IPv4 address, or set {Ipv6SubnetKey}";
         }
 
+        ProcessLease kind = request.Nat is { } nat
+            ? new LabelLease(request.ProcessId, sandbox, nat)
+            : new InterfaceLease(request.ProcessId, sandbox) { FirstInterface = request.FirstInterface };
+        ConnectGatewayBridge asked = _leases.OfContainer(request, sandbox);
+        return Lease(new(asked.Endpoint, asked.ContainerId, kind with { Role = role }, asked.Ports), request.Endpoint);
+    }
+
+    /// <returns>Null if the lease is in the kernel; otherwise the reason.</returns>
+    private string? Lease(LeaseRequest asked, EndpointId user)
+    {
         string refused = "";
         if ((_subnet ?? ChooseSubnet(out refused)) is not { } subnet)
         {
             return $"{GatewayLinks.FullName} cannot be created: {refused}";
         }
 
-        ConnectGatewayBridge asked = _leases.OfContainer(request, sandbox);
-        if (_leases.Add(asked, sandbox, subnet, isBeside, _kernel.PortError) is { } refusal)
+        if (_leases.Add(asked, subnet, _kernel.PortError) is { } refusal)
         {
+            // Other leases may have ended or lost ports for this request.
+            Reconcile(Pass.Change);
             return refusal;
         }
 
-        _leases.AddUser(asked.Endpoint, request.Endpoint);
+        _leases.AddUser(asked.Endpoint, user);
         _subnet = subnet;
         return ApplyOrRollBack(asked.Endpoint);
     }
@@ -283,7 +305,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     /// <summary>Programs a new lease into the kernel, and rolls it back on failure.</summary>
     private string? ApplyOrRollBack(EndpointId endpoint)
     {
-        string?[] keys = [GatewayLinks.NameOf(endpoint), _leases.All[endpoint].Nat?.Network.ToString()];
+        INatLease? translated = _leases.All[endpoint].Kind as INatLease;
+        string?[] keys = [GatewayLinks.NameOf(endpoint), translated?.Nat.Network.ToString()];
         string[] messages = [.. Reconcile(Pass.Change).Faults
             .Where(fault => fault.Object == KernelObject.Bridge || keys.Contains(fault.Key))
             .Select(fault => fault.Message)];

@@ -2,7 +2,7 @@ using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.GatewayBridge;
 
-/// <summary>Docker lists no ports for a container on a single-interface network. This finds where that does harm.</summary>
+/// <summary>Docker lists no ports on a single-interface network. This finds where that does harm.</summary>
 internal static class UnlistedPorts
 {
     public static IEnumerable<Problem> NoticesOf(EngineContainerDetails container, string network)

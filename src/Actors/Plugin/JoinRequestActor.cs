@@ -151,13 +151,15 @@ internal sealed class JoinRequestActor(
             OtherSubnets = prepared.OtherSubnets,
             Nat = NatEndpoint.Of(view, created, join.IsIpv6Off),
         };
-        ConnectGatewayBridge request = new(created.Endpoint, _container.Id, ProcessId: 0, Ports: [])
+        if (joined.Nat is not { } nat)
         {
-            Nat = joined.Nat,
-            Revision = view.Revision,
-        };
-        Action answer = () => FindEgress(exists => Answer(created, joined with { HasEgressInterface = exists }));
-        Ask<Acknowledged>(mesh.Gateway, request, _ => Announce(created, answer));
+            Fail($"network {created.NetworkName} has just been removed: create it again");
+            return;
+        }
+
+        ConnectEndpoint request = new(created.Endpoint, _container.Id, nat, view.Revision);
+        Ask<GatewayStatus>(mesh.Gateway, request, status => Announce(created, () =>
+            Answer(created, joined with { HasEgressInterface = InterfaceIn(status) is { } own && IsUsed(own, view) })));
     }
 
     /// <summary>Only a container's first such network gets the route: Docker would not start it with two.</summary>
@@ -188,9 +190,9 @@ internal sealed class JoinRequestActor(
     /// <summary>The gateway's status may still show the lease of a restarting container's former run, but the mesh has deleted that run's endpoints.</summary>
     private void FindEgress(Action<bool> then) => Ask<GatewayStatus>(mesh.Gateway, new GetGatewayStatus(), status =>
     {
-        if (status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id && lease.Nat is null) is { } lease)
+        if (InterfaceIn(status) is { } lease)
         {
-            Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => then(view.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey))));
+            Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => then(IsUsed(lease, view)));
         }
         else
         {
@@ -198,6 +200,12 @@ internal sealed class JoinRequestActor(
         }
     },
     _ => then(false));
+
+    private GatewayLease? InterfaceIn(GatewayStatus status) =>
+        status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id && lease.Kind is InterfaceLease);
+
+    private static bool IsUsed(GatewayLease lease, MeshView view) =>
+        view.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey));
 
     private void Answer(EndpointBound created, SandboxJoined joined)
     {

@@ -135,8 +135,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
     private void EnsureTranslations(GatewayPlan plan, bool isTrusted, KernelResult result)
     {
-        HashSet<(NatEndpoint? Nat, uint)> due = [.. plan.Leases.Values.Select(lease => (lease.Nat, lease.Address))];
-        IEnumerable<(NatEndpoint?, uint)> former = _translated.Select(lease => (lease.Nat, lease.Address));
+        HashSet<(LeaseKind Kind, uint)> due = [.. plan.Leases.Values.Select(lease => (lease.Kind, lease.Address))];
+        IEnumerable<(LeaseKind, uint)> former = _translated.Select(lease => (lease.Kind, lease.Address));
         if (isTrusted)
         {
             due.SymmetricExceptWith(former);
@@ -146,7 +146,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
             due.UnionWith(former);
         }
 
-        foreach (NetworkId network in due.Select(one => one.Nat?.Network).OfType<NetworkId>().Distinct())
+        IEnumerable<INatLease> translated = due.Select(one => one.Kind).OfType<INatLease>();
+        foreach (NetworkId network in translated.Select(kind => kind.Nat.Network).Distinct())
         {
             result.Try(KernelObject.Rules, $"{network}", () => new NatGateway(_host, plan).EnsureNetwork(network, result));
         }
@@ -190,7 +191,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
                 continue;
             }
 
-            if (!lease.IsOfEndpoint && NamespaceOf(lease.ProcessId) != lease.Namespace)
+            if (lease.Kind is ProcessLease process && NamespaceOf(process.ProcessId) != process.Namespace)
             {
                 // The container has ended; the next resync drops its lease.
                 continue;
@@ -198,14 +199,15 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
             result.Try(KernelObject.Link, name, () =>
             {
-                if (lease.Nat is not null)
+                Link? port = ports.GetValueOrDefault(name);
+                if (lease.Kind is INatLease translated)
                 {
-                    new NatGateway(_host, plan).EnsureLink(lease, bridge, ports.GetValueOrDefault(name), result);
-                    return;
+                    new NatGateway(_host, plan).EnsureLink(lease, translated.Nat, bridge, port, result);
                 }
-
-                using ContainerSide container = ContainerSide.Open(lease.ProcessId);
-                GatewayContainer.Ensure(_devices, container, plan, lease, bridge, ports.GetValueOrDefault(name), result);
+                else if (lease.Kind is InterfaceLease kind)
+                {
+                    GatewayContainer.Ensure(_devices, plan, lease, kind, bridge, port, result);
+                }
             });
         }
     }

@@ -139,10 +139,15 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
 
     private ImmutableArray<string> Senders(string bridge) => bridge == DockerBridge
         ? [.. (_docker?.Senders ?? []).Select(NamespaceOf)]
-        : [.. _leases.Read().Leases.Where(lease => !lease.IsBeside).Select(SenderOf).Distinct()];
+        : [.. _leases.Read().Leases.Select(SenderOf).OfType<string>().Distinct()];
 
-    private string SenderOf(GatewayLease lease) =>
-        lease.Nat is { } nat ? host.OverlayPath(nat.Network) : NamespaceOf(lease.ProcessId);
+    private string? SenderOf(GatewayLease lease) => lease.Kind switch
+    {
+        ProcessLease { Role: LeaseRole.PortsOnly } => null,
+        INatLease kind => host.OverlayPath(kind.Nat.Network),
+        InterfaceLease kind => NamespaceOf(kind.ProcessId),
+        _ => null,
+    };
 
     /// <param name="Senders">The processes of some containers on docker_gwbridge.</param>
     private sealed record DockerSide(bool Masquerades, ImmutableArray<int> Senders);

@@ -121,7 +121,7 @@ public sealed class HostPorts : IDisposable
     /// <summary>As with docker-proxy, a <c>-p</c> also takes IPv6 clients for a container without IPv6.</summary>
     private static IEnumerable<(PortSocket, IngressRoute)> SocketsOf(GatewayLease lease) =>
         from port in lease.Ports.Where(one => one.Protocol != "sctp").Take(PublishedMax)
-        let address = port.HostAddress ?? (lease.IsOfEndpoint ? null : IPAddress.Any)
+        let address = port.HostAddress ?? (lease.Kind is EndpointLease ? null : IPAddress.Any)
         let target = new IngressTarget(Ipv4.ToAddress(lease.Address), port.ContainerPort, Members: 1, IsHere: false)
         select (
             new PortSocket(PortUse.Published, port.OnHost, address, port.HostPort),

@@ -29,7 +29,10 @@ public sealed class ConntrackOperations : IDisposable
     /// <param name="family">Unspecified for both.</param>
     /// <param name="ports">Which of a flow's ports may match.</param>
     /// <exception cref="NetlinkException">The kernel refused, or does not track connections.</exception>
-    public IReadOnlyList<ConntrackEntry> List(Func<byte, ushort, bool> isWanted, AddressFamily family = AddressFamily.InterNetwork, FlowPorts ports = FlowPorts.Destination)
+    public IReadOnlyList<ConntrackEntry> List(
+        Func<byte, ushort, bool> isWanted,
+        AddressFamily family = AddressFamily.InterNetwork,
+        FlowPorts ports = FlowPorts.Destination)
     {
         ArgumentNullException.ThrowIfNull(isWanted);
         return Dump(family, (asked, _) =>

@@ -14,34 +14,37 @@ public static class GatewayContainer
 
     /// <param name="port">Our end of its veth, if there is one.</param>
     public static void Ensure(
-        GatewayDevices devices, ContainerSide container, GatewayPlan plan, GatewayLease lease, int bridge, Link? port, KernelResult result)
+        GatewayDevices devices, GatewayPlan plan, GatewayLease lease, InterfaceLease kind, int bridge, Link? port,
+        KernelResult result)
     {
+        using ContainerSide container = ContainerSide.Open(kind.ProcessId);
         MacAddress mac = GatewayDevices.MacOf(lease.Address);
         Link inside = devices.EnsureVeth(
-            lease, bridge, port, container.Netlink, () => container.InterfaceFor(mac, lease.FirstInterface), result);
-        GivenGateways given = devices.GivenTo(lease);
+            lease, bridge, port, container.Netlink, () => container.InterfaceFor(mac, kind.FirstInterface), result);
+        GivenGateways given = devices.GivenTo(lease.Endpoint, kind);
         given.Once(Ipv4.ToAddress(plan.Gateway), () => EnsureAddress(container, plan, lease, inside, result));
         if (plan.HasIpv6(lease))
         {
-            given.Once(plan.Ipv6Gateway!, () => EnsureIpv6(devices, plan, lease, inside.Name));
+            given.Once(plan.Ipv6Gateway!, () => EnsureIpv6(devices, plan, lease, kind.ProcessId, inside.Name));
         }
     }
 
     /// <returns>False while another network has the default route.</returns>
-    private static bool EnsureIpv6(GatewayDevices devices, GatewayPlan plan, GatewayLease lease, string link)
+    private static bool EnsureIpv6(
+        GatewayDevices devices, GatewayPlan plan, GatewayLease lease, int processId, string link)
     {
-        using ContainerSide container = ContainerSide.Open(lease.ProcessId);
+        using ContainerSide container = ContainerSide.Open(processId);
         if (container.Netlink.Addresses.List().Any(own => own.Address.Equals(plan.Ipv6Of(lease))))
         {
-            return ContainerIpv6.Ensure(lease.ProcessId, plan, lease, link);
+            return ContainerIpv6.Ensure(processId, plan, lease, link);
         }
 
         bool isDone = false;
         string id = ShortId(lease);
         Ipv6Enabler.Configure(
-            lease.ProcessId,
+            processId,
             link,
-            hasIpv6 => isDone = !hasIpv6 || ContainerIpv6.Ensure(lease.ProcessId, plan, lease, link),
+            hasIpv6 => isDone = !hasIpv6 || ContainerIpv6.Ensure(processId, plan, lease, link),
             reason => devices.Warn(DriverProblems.Ipv6Lost.Raise(id, ($"container {id}", "IPv6 egress", reason))));
         return isDone;
     }

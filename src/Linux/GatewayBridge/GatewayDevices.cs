@@ -100,7 +100,7 @@ public sealed class GatewayDevices(GatewayHost host)
         return side.Links.Get(name);
     }
 
-    internal GivenGateways GivenTo(GatewayLease lease) => new(Links, lease);
+    internal GivenGateways GivenTo(EndpointId endpoint, ProcessLease lease) => new(Links, endpoint, lease);
 
     /// <summary>Creates a lease's veth, with the container's end down and without an address.</summary>
     private void CreateVeth(GatewayLease lease, int bridge, string interfaceName, Linux.Namespaces.NetworkNamespace container)

@@ -83,12 +83,14 @@ public sealed class LeaseDirectory(string path)
         lease.ContainerId,
         subnet.ToString(),
         Ipv4.ToText(lease.Address),
-        lease.ProcessId,
-        lease.Namespace,
+        (lease.Kind as ProcessLease)?.ProcessId ?? 0,
+        (lease.Kind as ProcessLease)?.Namespace ?? 0,
         [.. lease.Ports.Select(port => new LeaseFile.Port(port.Protocol, port.HostAddress?.ToString(), port.HostPort, port.ContainerPort))],
-        lease.IsBeside,
+        lease.Kind is ProcessLease { Role: LeaseRole.PortsOnly },
         [.. lease.Users.Select(user => user.ToString())],
-        lease.Nat is { } nat ? new($"{nat.Network}", $"{nat.Mac}", [.. nat.Addresses.Select(ToFile)]) : null);
+        lease.Kind is INatLease { Nat: var nat }
+            ? new($"{nat.Network}", $"{nat.Mac}", [.. nat.Addresses.Select(ToFile)])
+            : null);
 
     private static LeaseFile.Inside ToFile(NatAddress one) =>
         new($"{one.Own.Address}", one.Own.PrefixLength, $"{one.Gateway}");
@@ -96,19 +98,29 @@ public sealed class LeaseDirectory(string path)
     private static NatAddress FromFile(LeaseFile.Inside one) =>
         new(new(IPAddress.Parse(one.Address), one.PrefixLength), IPAddress.Parse(one.Gateway));
 
+    private static LeaseKind KindOf(LeaseFile file)
+    {
+        LeaseRole role = file.IsBeside ? LeaseRole.PortsOnly : LeaseRole.DefaultRoute;
+        if (file.Nat is not { } saved)
+        {
+            return new InterfaceLease(file.Process, file.Namespace) { Role = role };
+        }
+
+        NatEndpoint nat =
+            new(NetworkId.Parse(saved.Network), MacAddress.Parse(saved.Mac), [.. saved.Addresses.Select(FromFile)]);
+        return file.Process == 0
+            ? new EndpointLease(nat)
+            : new LabelLease(file.Process, file.Namespace, nat) { Role = role };
+    }
+
     private static GatewayLease FromFile(LeaseFile file) => new(
         EndpointId.Parse(file.Endpoint),
         file.Container,
         Ipv4.ToUnit(IPAddress.Parse(file.Address)),
-        file.Process,
-        file.Namespace,
+        KindOf(file),
         [.. file.Ports.Select(port => new PublishedPort(
             port.Protocol, port.HostAddress is null ? null : IPAddress.Parse(port.HostAddress), port.HostPort, port.ContainerPort))])
     {
-        Nat = file.Nat is { } nat
-            ? new(NetworkId.Parse(nat.Network), MacAddress.Parse(nat.Mac), [.. nat.Addresses.Select(FromFile)])
-            : null,
-        IsBeside = file.IsBeside,
         Users = [.. (file.Users ?? [file.Endpoint]).Select(EndpointId.Parse)],
     };
 }

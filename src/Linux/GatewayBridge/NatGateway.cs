@@ -27,9 +27,8 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
 
     /// <summary>Makes or repairs one lease's veth, with its addresses and routes.</summary>
     /// <param name="port">The host's end of the veth, if there is one.</param>
-    public void EnsureLink(GatewayLease lease, int bridge, Link? port, KernelResult result)
+    public void EnsureLink(GatewayLease lease, NatEndpoint nat, int bridge, Link? port, KernelResult result)
     {
-        NatEndpoint nat = lease.Nat!;
         using MountedNamespace? overlay = MountedNamespace.TryOpen(host.OverlayPath(nat.Network));
         if (overlay is null)
         {
@@ -50,9 +49,9 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         PlanDiffer.Apply(overlay.Netlink, result, new() { Links = [link], Sysctls = ipv6 });
         MacAddress bridgeMac = GatewayDevices.MacOf(plan.Gateway);
         EnsureNeighbours(overlay, name, outside.Select(one => (one.Gateway, bridgeMac)), result);
-        if (!lease.IsOfEndpoint && nat.Ipv4Address is { } inside)
+        if (lease.Kind is LabelLease { Role: LeaseRole.DefaultRoute } kind && nat.Ipv4Address is { } inside)
         {
-            RouteInContainer(lease, inside.Gateway, result);
+            RouteInContainer(lease.Endpoint, kind, inside.Gateway, result);
         }
     }
 
@@ -65,40 +64,32 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
             return;
         }
 
-        GatewayLease[] leases = [.. plan.Leases.Values.Where(lease => lease.Nat?.Network == network)];
-        (GatewayLease Lease, IPAddress Inside)[] all =
-            [.. from lease in leases from address in lease.Nat!.Addresses select (lease, address.Own.Address)];
+        (GatewayLease Lease, MacAddress Mac, IPAddress Inside)[] all =
+        [
+            .. from one in plan.Translated
+               where one.Nat.Network == network
+               from address in one.Nat.Addresses
+               select (one.Lease, one.Nat.Mac, address.Own.Address),
+        ];
         PolicyRule[] rules = [.. all.SelectMany(one => RulesOf(one.Lease, one.Inside)).Distinct()];
         IPAddress[] ended =
             [.. ListRules(overlay).Except(rules).Select(rule => rule.Source?.BaseAddress).OfType<IPAddress>()];
         PlanDiffer.Apply(overlay.Netlink, result, new() { Rules = [.. rules], PrunesRule = IsOfLease });
         NftablesTable table = new(NatRules.Table, [], NatRules.Body, overlay.Namespace);
-        result.Edited(table.Ensure(NatRules.Elements(plan, leases)));
-        EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Lease.Nat!.Mac)), result);
+        result.Edited(table.Ensure(NatRules.Elements(plan, network)));
+        EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Mac)), result);
         ForgetFlows(overlay, ended);
     }
 
-    private void RouteInContainer(GatewayLease lease, IPAddress gateway, KernelResult result)
-    {
-        if (lease.IsBeside)
-        {
-            Add(plan.Subnet.ToNetwork());
-            return;
-        }
-
-        new GivenGateways(host.Netlink.Links, lease).Once(gateway, () =>
-        {
-            Add(new(IPAddress.Any, 0));
-            return true;
-        });
-
-        void Add(IPNetwork beyond)
+    private void RouteInContainer(EndpointId endpoint, LabelLease lease, IPAddress gateway, KernelResult result) =>
+        new GivenGateways(host.Netlink.Links, endpoint, lease).Once(gateway, () =>
         {
             using ContainerSide container = ContainerSide.Open(lease.ProcessId);
-            Route route = new(beyond) { Gateway = gateway, Metric = GatewayContainer.DefaultRouteMetric };
+            Route route =
+                new(new(IPAddress.Any, 0)) { Gateway = gateway, Metric = GatewayContainer.DefaultRouteMetric };
             PlanDiffer.Apply(container.Netlink, result, new() { Routes = [route] });
-        }
-    }
+            return true;
+        });
 
     private static bool IsOfLease(PolicyRule rule) => rule.Priority is BySource or Unmarked or ByMark;
 
@@ -107,7 +98,7 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
             .SelectMany(overlay.Netlink.Rules.List)
             .Where(IsOfLease);
 
-    /// <summary>Only the namespace's own packets have a mark, so the rest need not pass a second rule for each lease.</summary>
+    /// <summary>Only the namespace's own packets have a mark. The rest skip the rules for marks.</summary>
     private static PolicyRule[] RulesOf(GatewayLease lease, IPAddress inside) =>
     [
         new(inside.AddressFamily, BySource, lease.Address) { Source = PlannedLink.Alone(inside).Subnet },

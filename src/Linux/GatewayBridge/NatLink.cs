@@ -8,7 +8,8 @@ namespace MeshNet.Linux.GatewayBridge;
 /// <param name="Port">The host's end of the endpoint's veth.</param>
 /// <param name="Outside">The address on the gateway bridge that stands for <paramref name="Inside"/>.</param>
 /// <param name="Gateway">The gateway bridge's own address.</param>
-public sealed record NatLink(GatewayLease Lease, Link Port, NatAddress Inside, IPAddress Outside, IPAddress Gateway)
+public sealed record NatLink(
+    GatewayLease Lease, NatEndpoint Nat, Link Port, NatAddress Inside, IPAddress Outside, IPAddress Gateway)
 {
     /// <summary>Reads the leases instead of the container, which could change what it shows.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
@@ -16,14 +17,15 @@ public sealed record NatLink(GatewayLease Lease, Link Port, NatAddress Inside, I
     [
         .. from endpoint in endpoints
            let found = new LeaseDirectory(host.Directory).Find(endpoint)
-           where found.Lease?.Nat is not null
+           let nat = (found.Lease?.Kind as INatLease)?.Nat
+           where nat is not null
            let port = host.Netlink.Links.Find(GatewayLinks.NameOf(endpoint))
            where port is not null
            let plan = PlanOf(host, found.Subnet!.Value, port)
-           from inside in found.Lease!.Nat!.Addresses
+           from inside in nat.Addresses
            where !inside.Own.IsIpv6 || plan.Ipv6 is not null
            let outside = plan.OutsideOf(found.Lease!, inside)
-           select new NatLink(found.Lease!, port, inside, outside.Own, outside.Gateway),
+           select new NatLink(found.Lease!, nat, port, inside, outside.Own, outside.Gateway),
     ];
 
     private static GatewayPlan PlanOf(GatewayHost host, Block subnet, Link port)

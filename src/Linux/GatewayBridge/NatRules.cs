@@ -45,13 +45,13 @@ internal static class NatRules
 
         """;
 
-    /// <param name="leases">Those of one network.</param>
-    public static Dictionary<string, ImmutableSortedSet<string>> Elements(GatewayPlan plan, GatewayLease[] leases)
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(GatewayPlan plan, NetworkId network)
     {
         IEnumerable<(string Set, string Element)> all =
-            from lease in leases
-            from inside in lease.Nat!.Addresses
-            from one in ElementsOf(plan, lease, inside)
+            from translated in plan.Translated
+            where translated.Nat.Network == network
+            from inside in translated.Nat.Addresses
+            from one in ElementsOf(plan, translated.Lease, inside)
             select ($"{TransitAddresses.For(inside.Gateway).Keyword}_{one.Set}", one.Element);
         ILookup<string, string> bySet = all.ToLookup(one => one.Set, one => one.Element);
         string[] sets = ["inward", "outward", "to_host", "from_host", "tables"];

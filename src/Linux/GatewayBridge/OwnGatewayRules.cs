@@ -61,7 +61,7 @@ public static class OwnGatewayRules
             {{family.Word}} saddr {{family.Subnet}} oifname != "{{Bridge}}" masquerade
             # A container cannot reply to the host's loopback address.
             {{family.Word}} saddr {{family.Loopback}} oifname "{{Bridge}}" masquerade
-        {{Beside(family, plan)}}
+        {{PortsOnly(family, plan)}}
         }
         chain forward {
             type filter hook forward priority filter; policy accept;
@@ -73,8 +73,10 @@ public static class OwnGatewayRules
         """);
 
     /// <summary>Masquerades DNAT traffic to containers with another default route: their replies return here only for a source in the bridge's subnet.</summary>
-    private static string Beside(Family family, GatewayPlan plan) => string.Concat(plan.Leases.Values.Where(lease => lease.IsBeside).Select(lease =>
-        $"        {family.Word} daddr {family.AddressOf(lease)} oifname \"{Bridge}\" ct status dnat masquerade\n"));
+    private static string PortsOnly(Family family, GatewayPlan plan) => string.Concat(plan.Leases.Values
+        .Where(lease => lease.Kind is ProcessLease { Role: LeaseRole.PortsOnly })
+        .Select(lease =>
+            $"        {family.Word} daddr {family.AddressOf(lease)} oifname \"{Bridge}\" ct status dnat masquerade\n"));
 
     private static string Published(Family family, GatewayPlan plan)
     {

@@ -40,7 +40,7 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside,
 
     private IEnumerable<ContainerEntry> TranslatedOn(Link link, TransitAddresses family) =>
         from nat in translated
-        where nat.Lease.Nat!.Mac == link.Mac && link.IsUp && nat.Outside.AddressFamily == family.Family
+        where nat.Nat.Mac == link.Mac && link.IsUp && nat.Outside.AddressFamily == family.Family
         where _addresses.Any(own => own.Address.Equals(nat.Inside.Own.Address))
         let veth = VethOf(nat.Port, GatewayDevices.MacOf(nat.Lease.Address), nat.Outside, nat.Gateway)
         select new ContainerEntry(link, nat.Inside.Own, nat.Inside.Gateway, veth) { Target = nat.Outside, Routers = 1 };

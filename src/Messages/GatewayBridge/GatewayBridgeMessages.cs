@@ -6,12 +6,15 @@ public sealed record ConnectGatewayBridge(EndpointId Endpoint, string ContainerI
     /// <summary>The lowest number for its interface. Docker may still be adding eth0 and up, and fails the start if one of those names is taken.</summary>
     public int FirstInterface { get; init; } = 1;
 
-    /// <summary>Set on a single-interface network. The process is then 0 if Docker writes the default route.</summary>
+    /// <summary>Set on a single-interface network.</summary>
     public NatEndpoint? Nat { get; init; }
-
-    /// <summary>The revision of a view that has the endpoint.</summary>
-    public ulong Revision { get; init; }
 }
+
+/// <summary>
+/// To the gateway bridge: give an endpoint an <see cref="EndpointLease"/>. Answer: the bridge's status, or a refusal.
+/// </summary>
+/// <param name="Revision">The revision of a view that has the endpoint.</param>
+public sealed record ConnectEndpoint(EndpointId Endpoint, string ContainerId, NatEndpoint Nat, ulong Revision);
 
 /// <summary>
 /// To the gateway bridge: the ports of an endpoint on a single-interface network, which has them while Docker routes

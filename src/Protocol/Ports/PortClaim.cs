@@ -6,7 +6,7 @@ namespace MeshNet.Protocol.Ports;
 /// </summary>
 public enum PortUse
 {
-    /// <summary>Another host or an edge forwards ingress to this host's transit address, which is only for that.</summary>
+    /// <summary>Another host or an edge forwards ingress to the transit address, which has no other use.</summary>
     Forwarded,
 
     /// <summary><c>meshnet.publish</c>, or a <c>-p</c> that Docker leaves to MeshNet.</summary>

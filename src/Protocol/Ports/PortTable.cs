@@ -60,7 +60,7 @@ public sealed class PortTable
         return owner != former.OwnerOf(protocol, address, port) && owner?.Responders.Contains(responder) != true;
     }
 
-    /// <summary>A flow that reaches a target by its ingress link, as after an upgrade from 0.4.0, stays there.</summary>
+    /// <summary>A flow that reaches a target by its ingress link, as after an upgrade from 0.4.0, stays.</summary>
     private static ValueArray<IPAddress> RespondersOf(IngressRoute route, IEnumerable<IngressTarget> targets)
     {
         IPAddress[] addresses = [.. targets.Select(target => target.Address).Distinct()];

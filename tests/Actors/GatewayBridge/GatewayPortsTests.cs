@@ -7,7 +7,7 @@ public sealed class GatewayPortsTests
     private const string InUse = "is in use on this host";
 
     private static readonly GatewayLease Holder =
-        new(new EndpointId(1), "0123456789abcdef", 18, 1, 1, [new("tcp", null, 8080, 80), new("udp", IPAddress.Parse("192.0.2.1"), 53, 53)]);
+        new(new EndpointId(1), "0123456789abcdef", 18, new InterfaceLease(1, 1), [new("tcp", null, 8080, 80), new("udp", IPAddress.Parse("192.0.2.1"), 53, 53)]);
 
     [Fact]
     public void A_free_port_is_taken_as_asked()

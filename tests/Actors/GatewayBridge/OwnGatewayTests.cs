@@ -36,7 +36,7 @@ public sealed class OwnGatewayTests : ActorTestKit
         Assert.Equal(Subnet, _kernel.Standing?.Subnet);
         GatewayLease lease = Assert.Single(Status().Leases);
         Assert.Equal(
-            new(Mesh.Endpoint(1), Container(1), Subnet.Start + 2, 101, 101, [new("tcp", null, 8080, 80)]),
+            new(Mesh.Endpoint(1), Container(1), Subnet.Start + 2, new InterfaceLease(101, 101), [new("tcp", null, 8080, 80)]),
             lease);
     }
 
@@ -114,7 +114,7 @@ public sealed class OwnGatewayTests : ActorTestKit
         Connect(1, 102);
 
         GatewayLease lease = Assert.Single(Status().Leases);
-        Assert.Equal((Subnet.Start + 2, 102ul), (lease.Address, lease.Namespace));
+        Assert.Equal((Subnet.Start + 2, 102ul), (lease.Address, Assert.IsType<InterfaceLease>(lease.Kind).Namespace));
     }
 
     [Fact]

@@ -261,7 +261,8 @@ public sealed class PluginJoinTests : PluginTestKit
         View = Mesh.Empty.With(Mesh.Network(Mesh.Net(8), "first")).WithEndpoint(Mesh.Net(8), new EndpointId(8), Web, "web");
         MakeInside(new() { OwnGateway = true });
         Attach(Web);
-        Answers[typeof(GetGatewayStatus)] = _ => new GatewayStatus(null, [new(new EndpointId(user), Web, 0, 41, 1, [])]);
+        Answers[typeof(GetGatewayStatus)] = _ =>
+            new GatewayStatus(null, [new(new EndpointId(user), Web, 0, new InterfaceLease(41, 1), [])]);
         Ask(Join);
         Assert.Equal(hasInterface, ExpectMsg<SandboxJoined>().HasEgressInterface);
     }

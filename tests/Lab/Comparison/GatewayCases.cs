@@ -45,7 +45,7 @@ internal sealed class GatewayCases(DockerLab lab)
             await at.ReceiveAsync(buffer);
         }
 
-        await Eventually.Becomes($"a datagram arrives at {to}", () => from.SendToAsync(buffer, to), _ => at.Available > 0);
+        await Eventually.Becomes($"{to} is reached", () => from.SendToAsync(buffer, to), _ => at.Available > 0);
         SocketReceiveFromResult got = await at.ReceiveFromAsync(buffer, to);
         return ((IPEndPoint)got.RemoteEndPoint, got.ReceivedBytes);
     }

@@ -104,7 +104,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         // BusyBox's httpd binds only to a numeric address.
         const string AtHostname = "set -- $(hostname -i); httpd -f -p $1:80";
         await Shell(Edge, $"docker run -d --name named --network two -p 8021:80 lab sh -c '{AtHostname}'");
-        await Serve(Edge, "chat", "--network", "six", "-p", "8020:80", "--expose", "81", "-P", "-l", "traefik.enable=true");
+        await Serve(Edge, "chat", "--network", "six", "-p", "8020:80", "--expose=81", "-P", "-l=traefik.enable=true");
 
         await Shell(Edge, "docker exec chat ping -c 1 -W 5 2001:db8:113::10");
 

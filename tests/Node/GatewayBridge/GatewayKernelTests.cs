@@ -102,7 +102,8 @@ public sealed class GatewayKernelTests
         GatewayPlan plan = Stand(world);
         world.Containers[1].End();
 
-        Assert.NotEqual(plan.Leases.Values.Last().Namespace, world.Kernel.NamespaceOf(plan.Leases.Values.Last().ProcessId));
+        InterfaceLease ended = Assert.IsType<InterfaceLease>(plan.Leases.Values.Last().Kind);
+        Assert.NotEqual(ended.Namespace, world.Kernel.NamespaceOf(ended.ProcessId));
         Assert.Empty(world.Kernel.Reconcile(plan).Faults);
 
         KernelResult report = world.Kernel.Apply(Plan(world.Lease(0, Web)));
@@ -115,11 +116,7 @@ public sealed class GatewayKernelTests
     {
         using GatewayWorld world = new();
         Stand(world);
-        GatewayLease moved = world.Lease(0, Web) with
-        {
-            ProcessId = world.Containers[1].ProcessId,
-            Namespace = world.Containers[1].Inside.Namespace.Inode,
-        };
+        GatewayLease moved = world.Lease(0, Web) with { Kind = world.Lease(1).Kind };
 
         KernelResult report = world.Kernel.Apply(Plan(moved));
 

@@ -67,8 +67,7 @@ internal sealed class GatewayWorld : IDisposable
         new EndpointId((UInt128)(container + 1) << 120),
         $"{container + 1:x64}",
         AddressOf(container),
-        Containers[container].ProcessId,
-        Containers[container].Inside.Namespace.Inode,
+        new InterfaceLease(Containers[container].ProcessId, Containers[container].Inside.Namespace.Inode),
         [.. ports]);
 
     public static uint AddressOf(int container) => Subnet.Start + 2 + (uint)container;

@@ -10,7 +10,8 @@ public sealed class PortTableTests
     private static readonly PortTable s_ingress = PortTable.Empty.WithIngress(
         [new("udp", 50, [s_shop]) { Further = 9, Entries = [new(null, IsOfEdge: false, [s_shop])] }], []);
 
-    private static readonly GatewayLease s_admin = new(new(1), "admin", 2, 1, 1, [new("udp", IPAddress.Any, 53, 53)]);
+    private static readonly GatewayLease s_admin =
+        new(new(1), "admin", 2, new InterfaceLease(1, 1), [new("udp", IPAddress.Any, 53, 53)]);
 
     private static readonly PortTable s_both = s_ingress.WithPublished(
         GatewayPlan.Empty with { Leases = GatewayPlan.Empty.Leases.Add(s_admin.Endpoint, s_admin) });
