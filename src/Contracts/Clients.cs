@@ -5,7 +5,7 @@ namespace MeshNet.Contracts;
 /// <param name="Networks">The names of the networks that it may reach.</param>
 /// <param name="PublicKey">In Base64, as <c>wg pubkey</c> prints it.</param>
 /// <param name="TtlSeconds">When its access ends; 0 for never.</param>
-/// <param name="Endpoint">Where it reaches this host, as HOST[:PORT]; empty for the advertised name or address.</param>
+/// <param name="Endpoint">Where it reaches this host, as HOST[:PORT] or an edge; empty for the advertised name or address, or behind NAT an edge.</param>
 public sealed record ClientRequest(string Name, ImmutableArray<string> Networks, string PublicKey, int TtlSeconds = 0, string Endpoint = "");
 
 /// <summary>The values of a new client's WireGuard configuration.</summary>
@@ -16,6 +16,9 @@ public sealed record ClientConfiguration(
 {
     /// <summary>The DNS search domains, through which short names resolve.</summary>
     public ImmutableArray<string> SearchDomains { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The edge through which it connects; null if it connects to the host itself.</summary>
+    public string? Edge { get; init; }
 
     /// <summary>The configuration file. Only <c>meshnet client add</c> fills it in, because the daemon never sees the private key.</summary>
     public string Text { get; init; } = "";

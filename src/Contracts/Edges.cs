@@ -19,8 +19,8 @@ public sealed record EdgeFile(string Name, string Address, int Port, string Text
 /// <param name="Ports">The ingress ports that name the edge, such as "443/tcp".</param>
 /// <param name="Hosts">The members in its newest file.</param>
 /// <param name="State">
-/// "connected", "connecting", "unreachable", "outdated" (the server lacks the newest file's rules) or "unlisted" (that
-/// file lacks this host).
+/// "connected", "connecting", "unreachable", "outdated" (the server lacks the newest file's rules), "blocked" (it
+/// forwards nothing) or "unlisted" (the newest file lacks this host).
 /// </param>
 public sealed record EdgeRow(
     string Name, string Address, ImmutableArray<string> Ports, ImmutableArray<string> Hosts, string State)
@@ -39,10 +39,20 @@ public sealed record EdgeRow(
     /// <summary>Whether this host has lately had a visitor at the TCP port of the query; null without one.</summary>
     public bool? HasVisitor { get; init; }
 
+    /// <summary>The TCP ports at which a probe or a visitor from outside has arrived in the last minutes.</summary>
+    public ImmutableArray<string> WorkingPorts { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The TCP ports that do not answer from outside.</summary>
+    public ImmutableArray<string> ClosedPorts { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The TCP ports at which a program on the server answers.</summary>
+    public ImmutableArray<string> TakenPorts { get; init => field = value.IsDefault ? [] : value; } = [];
+
     public string Summary() => State switch
     {
         Connected => string.Create(CultureInfo.InvariantCulture, $"connected, {Milliseconds:0.0} ms"),
         "outdated" => "reachable, but without the newest file's rules",
+        "blocked" => "reachable, but it forwards nothing",
         "unlisted" => "not connected, because its file lacks this host",
         _ => State,
     };

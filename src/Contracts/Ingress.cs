@@ -38,6 +38,12 @@ public sealed record MeshIngressRow(
     int Working,
     ImmutableArray<IngressFailure> Failures)
 {
+    /// <summary>The edges whose visitors a host without a known fault takes.</summary>
+    public ImmutableArray<string> Edges { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>How many of the working hosts have it only for edges, and closed at their own addresses.</summary>
+    public int OnlyForEdges { get; init; }
+
     /// <summary>Why the port could not be verified on some of the hosts where it has no known fault.</summary>
     public string? Unverified { get; init; }
 }

@@ -75,7 +75,11 @@ public sealed record TraceHalf(
 /// <param name="Port">The UDP port of that device.</param>
 /// <param name="IsConnected">Its last handshake was less than three minutes ago.</param>
 /// <param name="Endpoint">Where its last packet came from; empty if there was none.</param>
-public sealed record TraceClient(bool IsConfigured, int Port, bool IsConnected, string Endpoint);
+public sealed record TraceClient(bool IsConfigured, int Port, bool IsConnected, string Endpoint)
+{
+    /// <summary>The ports of edges through which clients of its host connect, such as "7952 of edge cloud".</summary>
+    public ImmutableArray<string> EdgePorts { get; init => field = value.IsDefault ? [] : value; } = [];
+}
 
 /// <param name="Mtu">The containers' MTU on this host.</param>
 /// <param name="AllowsSpoofing">Its containers may send from other MACs and addresses than their own.</param>

@@ -48,6 +48,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await Expect(page.Locator("#edge-list tr > *"))
             .ToHaveTextAsync(["cloud", "203.0.113.7:7951", "80/tcp, 443/tcp", "docker-node1", "unreachable"]);
         await Expect(page.Locator("#edges")).ToBeVisibleAsync();
+        await Expect(page.Locator("#ring .edge.broken")).ToHaveTextAsync("Edge cloud: unreachable");
     }
 
     [BrowserFact]

@@ -57,8 +57,8 @@ internal sealed class ClosedPortsActor : WorkQueueActor
 
     private void OnListed(EngineListing listing)
     {
-        _portless =
-            [.. listing.Networks.Where(one => one.Driver is not ("bridge" or EngineNames.Driver)).Select(one => one.Id)];
+        _portless = listing.Networks.Where(one => one.Driver is not ("bridge" or EngineNames.Driver))
+            .Select(one => one.Id).ToHashSet();
         if (listing.First)
         {
             IEnumerable<EngineContainer> concerned = listing.Engine.HasFaultsOf29 ? listing.MeshContainers : [];

@@ -230,7 +230,7 @@ public sealed class DockerActor : WorkQueueActor
                 Queue.Remove(id);
                 break;
             case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && id.Length > 0:
-            case EngineEventKind.ContainerDied:
+            case EngineEventKind.ContainerDied or EngineEventKind.ContainerStopped:
                 Queue.AddAt(id, Now + s_lookupDelay);
                 break;
         }

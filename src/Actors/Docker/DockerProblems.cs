@@ -140,7 +140,7 @@ public static class DockerProblems
         "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", Remedy.None)
     {
         Help = "Docker gives up on a restart policy when a start fails. If the network was the cause, the daemon keeps "
-            + "trying. It then starts the containers that share this one's namespaces or link to it, and the notice ends.",
+            + "trying. It then starts the containers that depend on this one, and the notice ends.",
     };
 
     public static readonly ProblemType<(string what, string error)> CheckFailed = new(

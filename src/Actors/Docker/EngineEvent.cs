@@ -34,6 +34,9 @@ public enum EngineEventKind
     ContainerStarted,
     ContainerSignalled,
     ContainerDied,
+
+    /// <summary>A user has stopped it. If it was waiting for its restart, no other event says so.</summary>
+    ContainerStopped,
     ContainerDestroyed,
     ContainerRenamed,
 

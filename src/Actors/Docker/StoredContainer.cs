@@ -2,7 +2,8 @@ namespace MeshNet.Actors.Docker;
 
 /// <summary>What Docker has last written to its disk about a container.</summary>
 /// <param name="StartError">Docker's error from the last start; empty if that succeeded.</param>
-public sealed record StoredContainer(string Name, bool Running, string StartError, ValueArray<ConfiguredNetwork> Networks)
+public sealed record StoredContainer(
+    string Name, bool Running, string StartError, ValueArray<ConfiguredNetwork> Networks)
 {
     public bool Has(string network) => Networks.Any(one => one.Name == network);
 }

@@ -12,16 +12,26 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
     private readonly IEdgeKernel _kernel;
     private readonly IActorRef _mesh;
     private readonly int _clientPort;
+    private readonly bool _probesPorts;
     private readonly IngressServices _services = new();
     private Dictionary<WireGuardKey, Session> _sessions = [];
+    private MembershipView? _members;
     private IDisposable? _watch;
 
-    public EdgesActor(IEdgeKernel kernel, IActorRef mesh, int clientPort)
+    public EdgesActor(IEdgeKernel kernel, IActorRef mesh, int clientPort, bool probesPorts)
         : base(new("edges", TimeSpan.FromSeconds(10)) { FollowsFirewall = true }, mesh)
     {
         _kernel = kernel;
         _mesh = mesh;
         _clientPort = clientPort;
+        _probesPorts = probesPorts;
+        Receive<MembershipView>(members => _members = members);
+        Receive<PortProbed>(OnPortProbed);
+        Receive<TestEdges>(_ =>
+        {
+            Array.ForEach([.. Sessions.Where(CanProbe)], session => session.Ports.RequestTest());
+            OnGetStatus(new());
+        });
         Receive<Tick>(_ => OnTick());
         Receive<Pinged>(OnPinged);
         Receive<Resolved>(OnResolved);
@@ -40,6 +50,15 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
     protected override string Title => "the tunnels to edges";
 
     private ValueArray<EdgeRecord> Edges => View is { } view && view.Nodes.ContainsKey(view.Self) ? view.Edges : [];
+
+    private IEnumerable<Session> Sessions =>
+        (Applied?.Tunnels ?? []).Select(tunnel => _sessions.GetValueOrDefault(tunnel.Edge.Key)).OfType<Session>();
+
+    protected override void PreStart()
+    {
+        base.PreStart();
+        Context.System.EventStream.Subscribe<MembershipView>(Self);
+    }
 
     protected override bool IsAffected(MeshView former, MeshView view) => !former.Edges.IsEmpty || !view.Edges.IsEmpty;
 
@@ -108,7 +127,24 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
             {
                 yield return EdgeProblems.RulesMissing.Raise(edge.Name, edge.Name);
             }
+            else if (StateOf(edge) == EdgeState.Blocked)
+            {
+                yield return EdgeProblems.NotForwarding.Raise(edge.Name, edge.Name);
+            }
         }
+
+        foreach (Problem problem in _probesPorts ? Sessions.SelectMany(PortProblems) : [])
+        {
+            yield return problem;
+        }
+    }
+
+    private static IEnumerable<Problem> PortProblems(Session session)
+    {
+        string edge = session.Tunnel.Edge.Name;
+        ILookup<EdgePortState, PortRange> ports = session.Tunnel.Ports.ToLookup(session.Ports.StateOf);
+        return ports[EdgePortState.Closed].Select(port => EdgeProblems.Closed(edge, $"{port}"))
+            .Concat(ports[EdgePortState.Taken].Select(port => EdgeProblems.Taken(edge, $"{port}")));
     }
 
     private static void OnResolved(Resolved resolved)
@@ -134,9 +170,10 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
     private void OnTick()
     {
         KernelResult result = new();
-        foreach (Session session in (Applied?.Tunnels ?? []).Select(tunnel => _sessions[tunnel.Edge.Key]))
+        foreach (Session session in Sessions)
         {
             result.Try(KernelObject.Link, session.Tunnel.Edge.Name, () => Probe(session, result));
+            result.Try(KernelObject.Entry, session.Tunnel.Edge.Name, () => ProbePorts(session));
             Timers.StartSingleTimer(nameof(Tick), new Tick(), EdgeHealth.Interval);
         }
 
@@ -147,13 +184,14 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
     /// <summary>A restarted daemon keeps the last verdict until it has its own.</summary>
     private bool IsSilent(EdgeRecord edge) => StateOf(edge) == EdgeState.Connecting
         ? EdgeMembers.IsSilent(edge, View!)
-        : StateOf(edge) == EdgeState.Unreachable;
+        : StateOf(edge) is EdgeState.Unreachable or EdgeState.Blocked;
 
     private void Probe(Session session, KernelResult result)
     {
         EdgeRecord edge = session.Tunnel.Edge;
         session.Peer = null;
         result.Try(KernelObject.Link, edge.Name, () => session.Peer = _kernel.ReadPeer(edge));
+        result.Try(KernelObject.Entry, edge.Name, () => ReadArrivals(session));
         bool canDial = session is { Peer: not null, Server: not null };
         bool dials = session.Health.Tick(session.Peer?.Received ?? 0, canDial);
         if ((dials || session.Server is null) && !session.IsResolving)
@@ -167,6 +205,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
 
         if (dials)
         {
+            session.IsDialling = true;
             _kernel.Dial(edge, new(session.Server!, edge.Port));
         }
 
@@ -179,6 +218,59 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         }
     }
 
+    private bool CanProbe(Session session) =>
+        session.IsForwarding && EdgeMembers.AllKnowProbes(session.Tunnel.Edge, View!);
+
+    private void ReadArrivals(Session session)
+    {
+        EdgeArrivals arrivals = _kernel.TakeArrivals(session.Tunnel.Edge);
+        Array.ForEach([.. arrivals.Ports], session.Ports.Arrived);
+        if (arrivals.HasLooped)
+        {
+            session.Health.Looped();
+        }
+    }
+
+    private void ProbePorts(Session session)
+    {
+        EdgeRecord edge = session.Tunnel.Edge;
+        string attribute = EdgeMembers.ArrivalsAttribute(edge);
+        IEnumerable<string> others =
+            from host in edge.Hosts
+            where host.Id != View!.Self && _members?.Members.GetValueOrDefault(host.Id)?.Status != MemberStatus.Dead
+            select View!.AttributeOf(host.Id, attribute);
+        session.Ports.Follow(session.Tunnel.Ports, View!.AttributeOf(View.Self, attribute), others);
+        if (!session.IsForwarding || session.Health.State != session.ProbedIn)
+        {
+            session.ProbedIn = session.Health.State;
+            session.Ports.Reset();
+        }
+
+        Announce(attribute, session.Ports.Summary);
+        foreach (ushort port in session.Ports.Tick(isAutomatic: _probesPorts && CanProbe(session)))
+        {
+            Await(
+                _kernel.ProbeAsync(new(session.Server!, port)),
+                state => new PortProbed(session, port, state, null),
+                failure => new PortProbed(session, port, EdgePortState.Untested, failure.Message));
+        }
+
+        ValueArray<PortRange> published = session.IsForwarding ? session.Tunnel.Ports : [];
+        foreach ((string protocol, ushort port) in session.Announcements.Tick(published))
+        {
+            _kernel.Announce(edge, protocol, new(session.Server!, port));
+        }
+    }
+
+    private void OnPortProbed(PortProbed probe)
+    {
+        probe.Session.Ports.Probed(probe.Port, probe.State);
+        if (probe.Error is { } error)
+        {
+            Record(new KernelResult().Failed(KernelObject.Entry, probe.Session.Tunnel.Edge.Name, error));
+        }
+    }
+
     private void OnPinged(Pinged ping)
     {
         if (ping.Error is { } error)
@@ -187,6 +279,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         }
         else if (ping.Time is not null)
         {
+            ping.Session.IsDialling = false;
             ping.Session.RoundTrip = ping.Time;
             ping.Session.Health.Answered(ping.Target);
         }
@@ -217,8 +310,12 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
             read.Try(KernelObject.Entry, edge.Name, () => hasVisitor = _kernel.HasVisitor(session.Tunnel, number));
         }
 
-        return new(edge, StateOf(edge), [.. EdgePlan.PortsOf(edge, _services.All)])
+        ImmutableArray<PortRange> ports = [.. EdgePlan.PortsOf(edge, _services.All)];
+        EdgePorts? known = session is { IsForwarding: true } ? session.Ports : null;
+        return new(edge, StateOf(edge), ports)
         {
+            PortStates = [.. ports.Select(range => known?.StateOf(range) ?? EdgePortState.Untested)],
+            IsTesting = known is { IsTesting: true },
             Server = session?.Server,
             RoundTrip = StateOf(edge) == EdgeState.Unreachable ? null : session?.RoundTrip,
             Peer = session?.Peer,
@@ -240,6 +337,8 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
 
     private sealed record Pinged(Session Session, IPAddress Target, TimeSpan? Time, string? Error);
 
+    private sealed record PortProbed(Session Session, ushort Port, EdgePortState State, string? Error);
+
     private sealed record Resolved(Session Session, IPAddress? Address, string? Error);
 
     private sealed class Session
@@ -247,6 +346,19 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         public required EdgeTunnel Tunnel { get; set; }
 
         public EdgeHealth Health { get; } = new();
+
+        public EdgePorts Ports { get; } = new();
+
+        public PortAnnouncements Announcements { get; } = new();
+
+        /// <summary>The state of the server to which <see cref="Ports"/> refers.</summary>
+        public EdgeState ProbedIn { get; set; }
+
+        /// <summary>The server has not answered since the last handshake began, and may have restarted.</summary>
+        public bool IsDialling { get; set; }
+
+        public bool IsForwarding =>
+            Health.State is EdgeState.Connected or EdgeState.Outdated && !IsDialling && Server is not null;
 
         public WireGuardPeer? Peer { get; set; }
 

@@ -27,6 +27,14 @@ public interface IEdgeKernel : IBlockingAdapter
     /// <returns>The round-trip time; null if no reply came.</returns>
     Task<TimeSpan?> PingAsync(EdgeRecord edge, IPAddress target);
 
+    EdgeArrivals TakeArrivals(EdgeRecord edge);
+
+    /// <summary>Tests a TCP port of a server over the internet, without reaching its container.</summary>
+    Task<EdgePortState> ProbeAsync(IPEndPoint port);
+
+    /// <summary>See <see cref="PortAnnouncements"/>.</summary>
+    void Announce(EdgeRecord edge, string protocol, IPEndPoint port);
+
     Task<IPAddress> ResolveAsync(string name);
 }
 
@@ -37,6 +45,9 @@ public sealed record GetEdgesStatus(ushort? Port = null);
 /// <summary>To the edges' actor. Answer: <see cref="EdgesStatus"/>, once the kernel has followed this view.</summary>
 public sealed record AwaitEdges(MeshView View);
 
+/// <summary>To the edges' actor: begin to probe every port. Answer: <see cref="EdgesStatus"/>, at once.</summary>
+public sealed record TestEdges;
+
 /// <param name="Errors">What the kernel has refused.</param>
 public sealed record EdgesStatus(ImmutableArray<EdgeStatus> Edges, ImmutableArray<string> Errors);
 
@@ -46,10 +57,17 @@ public sealed record EdgeStatus(EdgeRecord Edge, EdgeState State, ImmutableArray
     /// <summary>Null until the server's name is resolved.</summary>
     public IPAddress? Server { get; init; }
 
+    /// <summary>The state of each of <see cref="Ports"/>.</summary>
+    public ImmutableArray<EdgePortState> PortStates { get; init; } = [];
+
+    public bool IsTesting { get; init; }
+
     public TimeSpan? RoundTrip { get; init; }
 
     public WireGuardPeer? Peer { get; init; }
 
     /// <summary>Null unless it was asked for.</summary>
     public bool? HasVisitor { get; init; }
+
+    public IEnumerable<PortRange> PortsThatAre(EdgePortState state) => Ports.Where((_, at) => PortStates[at] == state);
 }

@@ -156,6 +156,16 @@ public static class IngressProblems
         Help = "The server may still be starting. With a health check, other containers get the connections meanwhile.",
     };
 
+    public static readonly ProblemType<(string port, string count, string container)> Crashing = new(
+        "ingress-container-crashing",
+        Severity.Critical,
+        "ingress port {port} has {count} containers running, because container {container} keeps crashing",
+        Remedy.Inspect("docker logs {container}"))
+    {
+        Help = "Docker restarts the container, and it ends again within 10 s. The problem ends when the container "
+            + "stays up, or when you stop it.",
+    };
+
     internal static Problem Of(IngressFinding finding, string container) =>
         (finding.Verdict == IngressVerdict.Idle ? NoListener : NotServed)
             .Raise($"{container} {finding.Ports}", ($"{finding.Ports}", container, finding.Reason));

@@ -31,7 +31,7 @@ public static class ClientCommands
         {
             Description = "The device keeps its own DNS servers, and reaches containers only by address",
         };
-        Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT] or an edge's name" };
+        Option<string> endpoint = new("--endpoint") { Description = "Where it reaches this host, as HOST[:PORT] or an edge's name; default behind NAT: an edge" };
         Option<bool> qr = new("--qr") { Description = "Also print a QR code, on standard error" };
         Command command = new("add", "Add a client to this host and print its configuration")
         {
@@ -71,12 +71,24 @@ public static class ClientCommands
                 TerminalQrCode.Print(TerminalWriter.Unfiltered(parsed.InvocationConfiguration.Error), added.Text);
             }
 
-            if (request.TtlSeconds > 0 && !added.Dns.IsEmpty)
-            {
-                parsed.InvocationConfiguration.Error.WriteLine(ExpiryWarning);
-            }
+            PrintAdvice(parsed.InvocationConfiguration.Error, request, added);
         }));
         return command;
+    }
+
+    private static void PrintAdvice(TextWriter error, ClientRequest request, ClientConfiguration added)
+    {
+        if (added.Edge is { } edge)
+        {
+            string lan = request.Endpoint.Length == 0 ? " For a device that stays on the LAN, use --endpoint." : "";
+            error.WriteLine($"{added.Name} connects through edge {edge}: open UDP {added.Endpoint.Split(':')[^1]} in "
+                + $"the firewall of that server's provider.{lan}");
+        }
+
+        if (request.TtlSeconds > 0 && !added.Dns.IsEmpty)
+        {
+            error.WriteLine(ExpiryWarning);
+        }
     }
 
     private static Command List(CliContext context)

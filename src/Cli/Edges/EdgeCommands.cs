@@ -36,8 +36,15 @@ public static class EdgeCommands
             Print(context, parsed, file, $"""
                 Added edge {file.Name}. Its file has the server's private key, and is printed only once.
                 On {file.Address}, install wireguard-tools and nftables, copy the file there, and run:
-                  sudo install -m 600 {file.Name}.conf /etc/wireguard/
+                  sudo install -m 600 {file.Name}.conf /etc/wireguard/ && rm {file.Name}.conf
+                  echo net.ipv4.ip_forward=1 | sudo tee /etc/sysctl.d/90-meshnet-edge.conf
+                  sudo sysctl -p /etc/sysctl.d/90-meshnet-edge.conf
+                  sudo sh -c "cd /etc/wireguard; umask 077; {SaveKey(file.Name)}"
                   sudo systemctl enable --now wg-quick@{file.Name}
+                If the server has firewalld, also run:
+                  sudo firewall-cmd --permanent --add-port={file.Port}/udp
+                  sudo firewall-cmd --permanent --zone=trusted --add-interface={file.Name}
+                  sudo firewall-cmd --reload
                 In the provider's firewall, open UDP {file.Port} and the ports that you publish.
                 Then label a container with meshnet.ingress=443@{file.Name}. IPv6 visitors are not served.
                 """);
@@ -61,6 +68,7 @@ public static class EdgeCommands
             Print(context, parsed, file, $"""
                 The old file works until you replace it. Copy the new one to {file.Address}, and run there:
                   sudo install -m 600 {file.Name}.conf /etc/wireguard/
+                  sudo sh -c "cd /etc/wireguard; {AppendKey(file.Name)}"
                   sudo systemctl restart wg-quick@{file.Name}
                 """);
         }));
@@ -95,12 +103,22 @@ public static class EdgeCommands
         return command;
     }
 
+    private static string SaveKey(string edge) => $"sed -n 's/^PrivateKey = //p' {edge}.conf >{edge}.key";
+
+    private static string AppendKey(string edge) =>
+        $@"sed 's/^/\n[Interface]\nPrivateKey = /' {edge}.key >>{edge}.conf";
+
     private static void Print(CliContext context, ParseResult parsed, EdgeFile file, string steps)
     {
         context.Show(parsed, file, ModelJson.Default.EdgeFile, output =>
             Array.ForEach(file.Text.TrimEnd().Split('\n'), TerminalWriter.Unwrapped(output).WriteLine));
         TextWriter error = parsed.InvocationConfiguration.Error;
-        Array.ForEach(steps.Split('\n'), error.WriteLine);
+        foreach (string line in steps.Split('\n'))
+        {
+            // A command that is wrapped could not be pasted.
+            (line.StartsWith(' ') ? TerminalWriter.Unwrapped(error) : error).WriteLine(line);
+        }
+
         if (!file.MissingHosts.IsEmpty)
         {
             error.WriteLine($"The file lacks {Printable.List(file.MissingHosts)}. It takes up to {EdgeRecord.HostsMax} "

@@ -23,6 +23,8 @@ public static class IngressCommand
     private static string StateOf(IngressRow row) => row switch
     {
         { Error.Length: > 0 } => row.Error,
+        { Edges.IsEmpty: false, Unverified: null } =>
+            $"works {(row.Open ? "here and " : "")}for {Printable.List(row.Edges)}",
         { Edges.IsEmpty: false } =>
             $"is open {(row.Open ? "here and " : "")}for {Printable.List(row.Edges)}, but {row.Unverified}",
         { Unverified: { } reason } => $"is open, but {reason}",

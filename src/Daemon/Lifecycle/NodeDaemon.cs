@@ -233,6 +233,11 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
         TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Prober(), cancellation).ConfigureAwait(false);
+        if (half.Client is { } client)
+        {
+            half = half with { Client = client with { EdgePorts = [.. Protocol.Edges.EdgeMembers.ClientPorts(view)] } };
+        }
+
         if (half.Underlay is not { } underlay)
         {
             return half;

@@ -1,11 +1,13 @@
 // The hosts as a picture and as a list, what is wrong first.
 
 import { byId, differs, element, number, plural } from './dom.js';
+import { faultOf } from './edges.js';
 import { isUp, ring } from './ring.js';
 import { Rows } from './rows.js';
 
 export class Hosts {
   #hosts = [];
+  #edges = [];
   #chosen = null;
   #lost = new Map();
 
@@ -25,7 +27,8 @@ export class Hosts {
   }
 
   /** @param nodes as /meshnet/nodes lists them */
-  show(nodes) {
+  show(nodes, edges) {
+    this.#edges = edges.map(edge => ({ Name: edge.Name, Hosts: edge.Hosts, State: edge.State, Fault: faultOf(edge) }));
     this.#hosts = nodes.filter(node => node.Status !== 'left' && node.Status !== 'removed')
       .sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
     this.draw();
@@ -33,7 +36,7 @@ export class Hosts {
 
   draw() {
     const shown = this.#hosts.map(host => ({ ...host, RoundTripMs: path(host) }));
-    if (!differs(byId('ring'), [shown, this.#chosen, this.ways.version])) {
+    if (!differs(byId('ring'), [shown, this.#edges, this.#chosen, this.ways.version])) {
       return;
     }
 
@@ -43,7 +46,7 @@ export class Hosts {
     }
 
     this.list.show(this.#hosts.toSorted((one, other) => isUp(one) - isUp(other) || this.#lost.get(other.Id) - this.#lost.get(one.Id)));
-    byId('ring').replaceChildren(ring(this.#hosts, this.ways, this.#chosen, id => this.#choose(id)));
+    byId('ring').replaceChildren(ring(this.#hosts, this.#edges, this.ways, this.#chosen, id => this.#choose(id)));
     byId('ways').textContent = this.#describeWays();
     byId('way-legend').hidden = this.answering.length < 2;
     byId('host-details').replaceChildren(...this.#details());
@@ -76,6 +79,7 @@ export class Hosts {
     return [
       down > 0 ? `${plural(down, 'host is', 'hosts are')} unreachable` : '',
       all === 0 ? '' : broken === 0 && tried === '' ? open : `${plural(broken, 'broken path')}${between}${tried}`,
+      ...this.#edges.map(edge => edge.Fault && `Edge ${edge.Name}: ${edge.Fault}`),
     ].filter(Boolean).join('. ');
   }
 

@@ -64,7 +64,7 @@ async function refresh() {
   nodes.forEach(node => { node.Containers = countContainers(byHost.get(node.Name) ?? []); });
   rows.forEach(row => { row.Containers = countContainers(byNetwork.get(row.Name) ?? []); });
   byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(countContainers(endpoints), 'container')}`;
-  hosts.show(nodes);
+  hosts.show(nodes, status.Edges ?? []);
   containers.show(endpoints);
   showEdges(status.Edges ?? []);
   show();

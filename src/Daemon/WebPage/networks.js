@@ -62,12 +62,17 @@ const nameOf = network => network.Name || network.Subnet;
 /** The API says "dead", as gossip does. This page has one word for such a host. */
 const inPageWords = container => container.replace(/\(host dead\)$/, '(host unreachable)');
 
-const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures, Unverified }) => ({
+function describePlaces(hosts, edges, doubt) {
+  const places = [...edges.map(edge => `edge ${edge}`), ...(hosts > 0 || edges.length === 0 ? [plural(hosts, 'host')] : [])];
+  return doubt ? `open on ${places.join(' and ')}, but ${doubt}` : `works on ${places.join(' and ')}`;
+}
+
+const ingress = new Rows(byId('ingress-list'), ({ Port, Service, Containers, Working, Failures, Unverified, Edges, OnlyForEdges }) => ({
   cells: [
     Port,
     Service,
     [
-      Unverified ? `open on ${plural(Working, 'host')}, but ${Unverified}` : `works on ${plural(Working, 'host')}`,
+      describePlaces(Working - OnlyForEdges, Edges, Working > 0 && Unverified),
       ...Failures.map(({ Error, Hosts }) => `on ${names(Hosts)} it ${Error}`),
     ].join('\n'),
     names(Containers.map(inPageWords)) ?? '',

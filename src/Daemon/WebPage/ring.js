@@ -3,6 +3,7 @@
 import { shape } from './dom.js';
 
 const Radius = 100;
+const EdgesWidth = 90;
 const NamesMost = 24;
 const AllWaysMost = 40;
 
@@ -10,16 +11,21 @@ const AllWaysMost = 40;
 const DownLeast = 3;
 
 /** @param choose is told the id of the host that was clicked */
-export function ring(hosts, ways, chosen, choose) {
+export function ring(hosts, edges, ways, chosen, choose) {
   const places = new Map(hosts.map((host, index) => [host.Id, place(index, hosts.length)]));
   const isNamed = hosts.length <= NamesMost;
   const size = Math.max(1.8, Math.min(7, 220 / hosts.length));
   // Three hosts stand in the upper part of the ring.
   const bottom = Math.max(0, ...[...places.values()].map(({ y }) => y)) + 30;
+  const top = isNamed ? -125 : -110;
+  const height = (isNamed ? bottom : 110) - top;
+  const width = isNamed ? 340 : 220;
   const picture = shape(
     'svg',
-    { viewBox: isNamed ? `-170 -125 340 ${125 + bottom}` : '-110 -110 220 220', role: 'img', 'aria-label': 'The hosts in a ring, and the paths between them' },
+    { viewBox: `${-width / 2} ${top} ${width + (edges.length > 0 ? EdgesWidth : 0)} ${height}`, role: 'img', 'aria-label': 'The hosts in a ring, and the paths between them' },
     ...lines(hosts.filter(isUp), ways, chosen, places),
+    ...edges.flatMap((edge, index) =>
+      server(edge, { x: width / 2, y: round(top + ((height * (index + 1)) / (edges.length + 1))) }, hosts, places)),
     ...hosts.map(host => dot(host, places.get(host.Id), host.Id === chosen ? size * 1.5 : isUp(host) ? size : Math.max(size, DownLeast))),
     ...(isNamed ? hosts.map(host => label(host, places.get(host.Id))) : []));
   picture.addEventListener('click', event => {
@@ -49,6 +55,21 @@ function lines(hosts, ways, chosen, places) {
   }
 
   return Object.entries(drawn).map(([state, d]) => shape('path', { class: `way ${state}`, d }));
+}
+
+/** An edge is a square beside the ring. Only the tunnel of the host that serves this page is known to work or not. */
+function server(edge, { x, y }, hosts, places) {
+  const own = { unreachable: 'broken', connecting: 'untried' }[edge.State] ?? 'encrypted';
+  const tunnel = host => {
+    const from = places.get(host.Id);
+    return shape('path', { class: `tunnel ${host.Self ? own : 'untried'}`, d: `M${from.x} ${from.y}L${x} ${y}` });
+  };
+  const square = { x: x - 7, y: y - 7, width: 14, height: 14, class: edge.Fault ? 'edge broken' : 'edge' };
+  return [
+    ...hosts.filter(host => edge.Hosts.includes(host.Name)).map(tunnel),
+    shape('rect', square, shape('title', {}, `Edge ${edge.Name}: ${edge.Fault || 'connected'}`)),
+    shape('text', { x: x + 12, y: y + 3 }, `edge ${edge.Name}`),
+  ];
 }
 
 /** Clockwise, from the top. */

@@ -35,7 +35,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
             .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
             .ConfigureAwait(false);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
-        ExaminedHost examined = new(settings, engine, host, gateway, mesh, [.. paths]);
+        ExaminedHost examined = new(settings, daemon, engine, host, gateway, mesh, [.. paths]);
         foreach (DoctorCheck check in parts.Checks)
         {
             if (await check(examined).ConfigureAwait(false) is { } diagnosis)

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Linux.Firewall;
@@ -19,6 +20,7 @@ public sealed record DoctorParts(
 /// <summary>What the doctor has opened and found out before the features' checks run.</summary>
 public sealed record ExaminedHost(
     MeshNetSettings Settings,
+    DaemonClient Daemon,
     IEngine Engine,
     OverlayHost Overlays,
     GatewayHost Gateway,

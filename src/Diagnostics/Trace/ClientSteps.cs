@@ -9,8 +9,11 @@ internal static class ClientSteps
     public static TraceStep Tunnel(TraceHalf half, TraceClient client)
     {
         string name = half.Own.Name;
+        string port = client.EdgePorts.IsEmpty
+            ? $"{client.Port}"
+            : $"{string.Join(" or ", client.EdgePorts)} (without an edge: {client.Port})";
         Problem? fault = !client.IsConfigured ? TraceProblems.ClientNotConfigured.Raise(name, name)
-            : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port: client.Port))
+            : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port))
             : EndpointCheck.Port(half);
 
         // NAT on the link to an edge hides the device's own address.

@@ -88,7 +88,7 @@ public static class TraceProblems
         Help = "The status of that host names the kernel's error.",
     };
 
-    public static readonly ProblemType<(string client, int port)> ClientNotConnected = new(
+    public static readonly ProblemType<(string client, string port)> ClientNotConnected = new(
         "client-not-connected", Severity.Critical, "client {client} has had no handshake for 3 minutes",
         Remedy.Steps("switch its tunnel on, and open UDP {port} in the firewalls before its host"));
 

@@ -86,7 +86,8 @@ internal static class ContainerConfigFile
 
     /// <summary>Go leaves an empty field out, or writes it as null.</summary>
     private static JsonElement? Field(JsonElement? parent, string name) =>
-        parent is { } known && known.TryGetProperty(name, out JsonElement value) && value.ValueKind != JsonValueKind.Null
+        parent is { } known && known.TryGetProperty(name, out JsonElement value)
+            && value.ValueKind != JsonValueKind.Null
             ? value
             : null;
 

@@ -229,6 +229,7 @@ internal static class EngineRecords
         (ContainerType, "start") => EngineEventKind.ContainerStarted,
         (ContainerType, "kill") => EngineEventKind.ContainerSignalled,
         (ContainerType, "die") => EngineEventKind.ContainerDied,
+        (ContainerType, "stop") => EngineEventKind.ContainerStopped,
         // Podman sends "remove".
         (ContainerType, "destroy" or "remove") => EngineEventKind.ContainerDestroyed,
         (ContainerType, "rename") => EngineEventKind.ContainerRenamed,

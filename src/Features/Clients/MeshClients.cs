@@ -22,7 +22,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     public async Task<ClientConfiguration> AddAsync(ClientRequest request, CancellationToken cancellation)
     {
         AddClient asked = Read(request);
-        string endpoint = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
+        (string endpoint, string? edge) = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
 
         // Not cancelled from here on: a client whose configuration nobody has would only block its name.
         await presence.AskAsync<Acknowledged>(asked, CancellationToken.None).ConfigureAwait(false);
@@ -34,7 +34,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         {
             ClientsStatus status = await AskAsync(new AwaitClients(view, client.Name), cancellation).ConfigureAwait(false);
             isAdded = status.Key is not null && status.Traffic.ContainsKey(client.Name) && status.Errors.IsEmpty;
-            return isAdded ? Configuration(view, client, status.Key!, endpoint)
+            return isAdded ? Configuration(view, client, status.Key!, endpoint) with { Edge = edge }
                 : asked.Key.Equals(status.Key) ? throw ControlException.BadRequest("this is the host's own public key: give the device's")
                 : throw ControlException.Conflict($"client {request.Name} was not added: {KernelResult.Summary("; ", status.Errors)}", RefusalCode.StepFailed);
         }
@@ -130,12 +130,13 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     };
 
     /// <summary>An edge reaches the clients' port only on a host where a client has named it.</summary>
-    private async Task<string> OpenEndpointAsync(string given, CancellationToken cancellation)
+    private async Task<(string Endpoint, string? Edge)> OpenEndpointAsync(string given, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        if (view.EdgeNamed(given) is not { } edge)
+        if (await ClientEdge.FindAsync(view, given, IsPublic(view), port).ConfigureAwait(false)
+            is not var (edge, server))
         {
-            return EndpointOf(view, given);
+            return (EndpointOf(view, given), null);
         }
 
         EdgeHost own = edge.Find(view.Self) ?? throw ControlException.Conflict(
@@ -143,8 +144,13 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
             RefusalCode.WrongHost);
         DescribeAttribute use = new(EdgeMembers.ClientsAttribute(edge), "true");
         await presence.AskAsync<Acknowledged>(use, cancellation).ConfigureAwait(false);
-        return $"{edge.Address}:{own.ClientPort}";
+        return ($"{server}:{own.ClientPort}", edge.Name);
     }
+
+    /// <summary>In a mesh at one site, a host counts as open although it has only a private address.</summary>
+    private bool IsPublic(MeshView view) => new HostPaths(view).IsOpen(view.Self)
+        && view.Nodes.TryGetValue(view.Self, out NodeRecord? self)
+        && (presence.ExternalGiven is not null || EgressRule.IsPublic(self.Vtep, []));
 
     private string EndpointOf(MeshView view, string given) =>
         given.Length > 0 ? ClientText.Endpoint(given, port)

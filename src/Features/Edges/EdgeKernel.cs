@@ -43,6 +43,12 @@ internal sealed class EdgeKernel(OverlayHost host, IDurableStore store) : IEdgeK
 
     public Task<TimeSpan?> PingAsync(EdgeRecord edge, IPAddress target) => _tunnels.PingAsync(edge, target);
 
+    public EdgeArrivals TakeArrivals(EdgeRecord edge) => _tunnels.TakeArrivals(edge);
+
+    public Task<EdgePortState> ProbeAsync(IPEndPoint port) => _tunnels.ProbeAsync(port);
+
+    public void Announce(EdgeRecord edge, string protocol, IPEndPoint port) => _tunnels.Announce(edge, protocol, port);
+
     public async Task<IPAddress> ResolveAsync(string name)
     {
         IPAddress[] addresses =

@@ -12,6 +12,8 @@ namespace MeshNet.Features.Edges;
 /// <summary>The HTTP routes for edges.</summary>
 internal sealed class EdgeRoutes(IMeshEdges edges) : IFeatureRoutes
 {
+    public const string TestPath = "/meshnet/edge-tests";
+
     private const string Path = "/meshnet/edges";
 
     public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing)
@@ -24,6 +26,9 @@ internal sealed class EdgeRoutes(IMeshEdges edges) : IFeatureRoutes
             .Describe(
                 "Lists the edges, and whether a visitor of a port has reached this host",
                 new RouteParameter("port", "A TCP port", "443"));
+        JsonRoutes.Get(writing, TestPath, ModelJson.Default.EdgeRowArray, context =>
+                edges.TestAsync(context.RequestAborted))
+            .Describe("Tests the edges' TCP ports from outside, and lists the edges");
         Post(writing, Path, RequestJson.Default.EdgeRequest, edges.AddAsync)
             .WithMetadata(new RouteBody(typeof(EdgeRequest), """{"Name": "cloud", "Address": "203.0.113.7"}"""))
             .Describe("Adds an edge, and returns its file with the server's private key");

@@ -28,6 +28,7 @@ internal sealed class EdgeTrace : IFeatureTrace
             return null;
         }
 
+        IngressTrace.RequireContainer(view, port);
         IngressServices services = new();
         services.Follow(view);
         IngressService service = services.All
@@ -49,8 +50,12 @@ internal sealed class EdgeTrace : IFeatureTrace
         TraceEnd edge = ends.To;
         PortRange port = TraceTarget.ParsePort(ends.Port!);
         (EdgeRow? tunnel, string error) = await AskAsync(hosts, edge, "edges", edge.Name).ConfigureAwait(false);
-        List<TraceStep> steps =
-            [TraceStep.Of(edge.Node, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", FaultOf(edge, tunnel, error))];
+        Problem? fault = FaultOf(edge, tunnel, error);
+        TraceStep first = TraceStep.Of(edge.Node, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", fault);
+
+        // An earlier file serves until a renewed one is installed, so only the connection can tell.
+        bool mayServe = tunnel is { State: "outdated", ResolvedAddress: not null };
+        List<TraceStep> steps = [mayServe ? TraceStep.Of(edge.Node, first.Matter, tunnel!.Summary(), null) : first];
         if (steps[^1].Fault is null)
         {
             steps.Add(await CheckPortAsync(hosts, edge, port).ConfigureAwait(false));
@@ -66,6 +71,7 @@ internal sealed class EdgeTrace : IFeatureTrace
             await ConnectionCheck.AskAsync(hosts, ends.From, ends.From, server, ends.Port).ConfigureAwait(false);
         ConnectionCheck check = ConnectionCheck.Of(ends.From, server, ends.Port!, attempt, silence);
         steps.Add(check.Step);
+        steps[0] = check.Step.Fault is null ? steps[0] : first;
         if (!check.HasConnected)
         {
             return TraceRun.Report(ends, steps, [], check.Unverified);
@@ -89,6 +95,7 @@ internal sealed class EdgeTrace : IFeatureTrace
         null => TraceProblems.HostSilent.Raise(edge.Node, ("", edge.Node, error)),
         { State: EdgeRow.Connected, ResolvedAddress: not null } => null,
         { State: "outdated" } => EdgeProblems.RulesMissing.Raise(edge.Name, edge.Name),
+        { State: "blocked" } => EdgeProblems.NotForwarding.Raise(edge.Name, edge.Name),
         { State: "unlisted" } => EdgeProblems.FileOutdated.Raise(edge.Name, (edge.Name, $"lacks {edge.Node}")),
         _ => EdgeProblems.Unreachable.Raise(edge.Name, (edge.Name, $"nothing comes from {tunnel.Address}")),
     };
@@ -98,7 +105,10 @@ internal sealed class EdgeTrace : IFeatureTrace
         (IngressRow[]? rows, _) =
             await hosts.AskAsync(edge, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
         IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
+
+        // The trace makes its own connection, which is newer than the last probe.
         string state = row?.Error ?? "is not known";
+        state = state.StartsWith(EdgePortRows.FailsOutside, StringComparison.Ordinal) ? "" : state;
         return TraceStep.Of(
             edge.Node,
             $"ingress port {port}",
@@ -121,7 +131,7 @@ internal sealed class EdgeTrace : IFeatureTrace
         }
 
         return answers.All(answer => answer.Row?.HasVisitor == false)
-            ? TraceStep.Of(edge, matter, "", EdgeProblems.PortShadowed.Raise(edge, ($"{port}", edge)))
+            ? TraceStep.Of(edge, matter, "", EdgeProblems.Taken(edge, $"{port}"))
             : null;
     }
 

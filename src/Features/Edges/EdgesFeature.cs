@@ -1,7 +1,6 @@
 using MeshNet.Actors.Edges;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Edges;
-using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Linux.Edges;
 using MeshNet.Protocol.Edges;
@@ -19,7 +18,7 @@ public static class EdgesFeature
         Service = mesh => new MeshEdges(mesh),
         Routes = control => new EdgeRoutes(control.Service<IMeshEdges>()),
         Commands = (root, context) => root.Add(EdgeCommands.Create(context)),
-        Doctor = host => Task.FromResult(Examine(host.Mesh.Edges)),
+        Doctor = EdgeCheck.RunAsync,
         Trace = new EdgeTrace(),
         Metrics = Observe,
         Kernel = EdgeObjects.Declare,
@@ -29,24 +28,15 @@ public static class EdgesFeature
     {
         EdgeKernel kernel = host.Opened.Add(new EdgeKernel(host.Overlays, host.Store));
         int clientPort = host.Settings.Tunnel.ClientPort;
-        return FeatureActor.Of("edges", (_, parts) => new EdgesActor(kernel, parts.Mesh, clientPort));
-    }
-
-    /// <summary>The daemon's problems, which the doctor prints too, name the other edges and the remedies.</summary>
-    private static Diagnosis? Examine(ImmutableArray<EdgeRow> edges)
-    {
-        string[] connected =
-            [.. edges.Where(edge => edge.State == EdgeRow.Connected).Select(one => $"{one.Name} is {one.Summary()}")];
-        return connected.Length == 0
-            ? null
-            : new("edges", string.Join("; ", connected), []) { IsIncomplete = connected.Length < edges.Length };
+        bool probesPorts = host.Settings.Ingress.ProbesEdges;
+        return FeatureActor.Of("edges", (_, parts) => new EdgesActor(kernel, parts.Mesh, clientPort, probesPorts));
     }
 
     private static void Observe(FigureReader read)
     {
         read.Gauge(
             "meshnet.edge.connected",
-            "1 if the edge answers this host, and has the rules of its newest file.",
+            "1 if the edge answers this host, has the rules of its newest file, and forwards.",
             now => Each(now, one => new() { { one.State == EdgeState.Connected ? 1 : 0, "edge", one.Edge.Name } }));
         read.Counter(
             "meshnet.edge",

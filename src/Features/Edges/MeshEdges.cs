@@ -19,6 +19,9 @@ public interface IMeshEdges
     /// <param name="port">The TCP port for <see cref="EdgeRow.HasVisitor"/>.</param>
     Task<EdgeRow[]> ListAsync(ushort? port, CancellationToken cancellation);
 
+    /// <summary>Lists them after a probe of every TCP port.</summary>
+    Task<EdgeRow[]> TestAsync(CancellationToken cancellation);
+
     /// <summary>Returns a confirmation.</summary>
     Task<string> RemoveAsync(string name, CancellationToken cancellation);
 }
@@ -28,6 +31,7 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
     public const string Actor = "the edges' actor";
 
     private static readonly TimeSpan s_hostsTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_testTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(50);
 
     public static IEnumerable<EdgeRow> RowsOf(EdgesStatus status, MeshView view) =>
@@ -44,6 +48,9 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
             ResolvedAddress = one.Server?.ToString(),
             Milliseconds = one.RoundTrip?.TotalMilliseconds,
             HasVisitor = one.HasVisitor,
+            WorkingPorts = [.. one.PortsThatAre(EdgePortState.Works).Select(ports => $"{ports}")],
+            ClosedPorts = [.. one.PortsThatAre(EdgePortState.Closed).Select(ports => $"{ports}")],
+            TakenPorts = [.. one.PortsThatAre(EdgePortState.Taken).Select(ports => $"{ports}")],
         };
 
     public async Task<EdgeFile> AddAsync(EdgeRequest request, CancellationToken cancellation)
@@ -73,6 +80,24 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
         return [.. RowsOf(await AskAsync(new GetEdgesStatus(port), cancellation).ConfigureAwait(false), view)];
     }
 
+    public async Task<EdgeRow[]> TestAsync(CancellationToken cancellation)
+    {
+        long began = Stopwatch.GetTimestamp();
+        EdgesStatus status = await AskAsync(new TestEdges(), cancellation).ConfigureAwait(false);
+        while (status.Edges.Any(edge => edge.IsTesting))
+        {
+            if (Stopwatch.GetElapsedTime(began) > s_testTimeout)
+            {
+                throw ControlException.Late($"the probes have not ended within {s_testTimeout.TotalSeconds} s");
+            }
+
+            await Task.Delay(s_poll, cancellation).ConfigureAwait(false);
+            status = await AskAsync(new GetEdgesStatus(), cancellation).ConfigureAwait(false);
+        }
+
+        return [.. RowsOf(status, await ViewAsync(cancellation).ConfigureAwait(false))];
+    }
+
     public async Task<string> RemoveAsync(string name, CancellationToken cancellation)
     {
         name = name.ToLowerInvariant();
@@ -88,7 +113,8 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
 
         return own.Errors.IsEmpty
             ? $"removed edge {name}. On its server, run 'systemctl disable --now wg-quick@{name}', and delete "
-                + $"/etc/wireguard/{name}.conf and {name}.key{AdviceForClients(edge, view)}"
+                + $"/etc/wireguard/{name}.conf and {name}.key, and /etc/sysctl.d/90-meshnet-edge.conf. In firewalld, "
+                + $"remove the port {edge.Port}/udp and the interface {name}{AdviceForClients(edge, view)}"
             : $"removed edge {name}, but: {KernelResult.Summary("; ", own.Errors)}";
 
         Problem? Lag(KeyReport known) => known.Unconfirmed.FirstOrDefault(problem => problem.Subject == $"edge {name}");

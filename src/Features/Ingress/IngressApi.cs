@@ -56,6 +56,8 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
 
         // A port that some hosts close on purpose has failed there only if it works nowhere.
         bool isOpen = byError.Contains("");
+        IngressRow[] working =
+            [.. hosts.SelectMany(host => host.Ports ?? []).Where(row => row.Port == port.Port && row.Error == "")];
         return new(
             port.Port,
             port.Service,
@@ -63,6 +65,8 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
             byError[""].Count(),
             [.. byError.Where(same => IsFailure(same.Key)).Select(same => new IngressFailure(same.Key, [.. same]))])
         {
+            Edges = [.. working.SelectMany(row => row.Edges).Distinct().Order(StringComparer.Ordinal)],
+            OnlyForEdges = working.Count(row => row is { Open: false, Edges.IsEmpty: false }),
             Unverified = hosts.SelectMany(host => host.Ports ?? [])
                 .FirstOrDefault(row => row.Port == port.Port && row.Unverified is not null)?.Unverified,
         };

@@ -1,6 +1,9 @@
 using MeshNet.Actors.Ingress;
+using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Ingress;
+using MeshNet.Daemon.Control;
 using MeshNet.Linux.Ingress;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
@@ -14,7 +17,8 @@ public static class IngressFeature
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
                 IngressProblems.Overlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
-                IngressProblems.NoListener, IngressProblems.EdgesDiffer, IngressTrace.PortFails,
+                IngressProblems.NoListener, IngressProblems.EdgesDiffer, IngressProblems.Crashing,
+                IngressTrace.PortFails,
             ]))
     {
         Service = mesh => new MeshIngress(mesh),
@@ -23,4 +27,25 @@ public static class IngressFeature
         Commands = (root, context) => root.Add(IngressCommand.Create(context)),
         Kernel = IngressObjects.Declare,
     };
+
+    public static readonly Feature Crashes =
+        new(_ => FeatureActor.Of("crash-loops", (_, parts) => new CrashLoopsActor(parts.Mesh))) { Metrics = Observe };
+
+    private static void Observe(FigureReader read)
+    {
+        read.Gauge(
+            "meshnet.ingress.containers",
+            "The containers of each ingress port on all hosts, by whether they run or keep crashing.",
+            now => Values.Of(now.Told?.View is { } view ? PortContainers.All(view) : null, one => new()
+            {
+                { one.Running, "port", $"{one.Ports}", "state", "running" },
+                { one.Crashing.Length, "port", $"{one.Ports}", "state", "crashing" },
+            }));
+        read.Gauge(
+            "meshnet.ingress.crashing",
+            "1 for each container of this host that has an ingress port, and keeps crashing.",
+            now => Values.Of(
+                now.Told?.View is { } view ? CrashingContainer.All(view).Where(one => one.Host == view.Self) : null,
+                one => new() { { 1, "port", $"{one.Port.Ports}", "container", one.Name } }));
+    }
 }

@@ -23,6 +23,26 @@ public static class IngressRows
         Unverified = FindingOf(port, isCertain: false) ?? port.Doubt,
     });
 
+    /// <summary>Adds the containers that keep crashing, and the ports that have no other.</summary>
+    public static IngressRow[] WithCrashes(IEnumerable<IngressRow> rows, MeshView view)
+    {
+        Dictionary<string, IngressRow> byPort = rows.ToDictionary(row => row.Port);
+        foreach (PortContainers port in PortContainers.All(view).Where(one => !one.Crashing.IsEmpty))
+        {
+            string[] names = [.. port.NamesIn(view)];
+            IngressRow row = byPort.GetValueOrDefault($"{port.Ports}")
+                ?? new($"{port.Ports}", port.Crashing[0].Name, [], "");
+            byPort[row.Port] = row with
+            {
+                Containers = [.. row.Containers.Except(names), .. names.Select(name => $"{name} (crashing)")],
+                Error = port.Running == 0 ? port.Describe(view) : row.Error,
+                Unverified = port.Running == 0 ? null : $"it {port.Describe(view)}",
+            };
+        }
+
+        return [.. byPort.Values];
+    }
+
     private static string ErrorOf(IngressPortStatus port, MeshView view, ImmutableArray<Problem> problems)
     {
         return port switch

@@ -22,9 +22,23 @@ internal sealed class IngressTrace : IFeatureTrace
 
     public string Usage => "an ingress port as HOST:PORT";
 
+    /// <exception cref="ControlException">All of the port's containers keep crashing.</exception>
+    public static void RequireContainer(MeshView view, PortRange port)
+    {
+        if (PortContainers.All(view).FirstOrDefault(one => one.Ports.Contains(port))
+            is { Running: 0, Crashing: [var first, ..] } down)
+        {
+            string logs = ShellCommand.Of($"docker logs {first.Name}");
+            throw ControlException.Conflict(
+                $"ingress port {down.Ports} {down.Describe(view)}. To see more, on that host: {logs}",
+                RefusalCode.Missing);
+        }
+    }
+
     /// <exception cref="ControlException">No service has the port.</exception>
     private static IngressService FindService(MeshView view, PortRange port)
     {
+        RequireContainer(view, port);
         IngressServices services = new();
         services.Follow(view);
         return services.All.FirstOrDefault(service => service.Ports.Contains(port))

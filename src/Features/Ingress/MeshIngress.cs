@@ -29,13 +29,14 @@ internal sealed class MeshIngress(IMeshAccess mesh) : IMeshIngress
         IngressStatus status = await StatusAsync(cancellation).ConfigureAwait(false);
         if (view.Edges.IsEmpty)
         {
-            return [.. IngressRows.Of(status, view, mesh.Problems)];
+            return IngressRows.WithCrashes(IngressRows.Of(status, view, mesh.Problems), view);
         }
 
         EdgesStatus edges = await mesh
             .AskAsync<EdgesActor, EdgesStatus>("the edges' actor", new GetEdgesStatus(), cancellation)
             .ConfigureAwait(false);
-        return [.. status.Ports.Select(port => EdgePortRows.Of(port, edges, view, mesh.Problems))];
+        IEnumerable<IngressRow> rows = status.Ports.Select(port => EdgePortRows.Of(port, edges, view, mesh.Problems));
+        return IngressRows.WithCrashes(rows, view);
     }
 
     public async Task<IngressConnections> ArrivalsAsync(PortRange port, CancellationToken cancellation)

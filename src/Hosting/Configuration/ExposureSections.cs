@@ -12,7 +12,10 @@ internal static class ExposureSections
     public static IngressLimits ReadIngress(SettingsReader section) => new(
         section.Flag("enabled"),
         [.. List(section, "addresses", IngressLimits.EntriesMax, "addresses of this host", Address).OfType<IPAddress>().Distinct()],
-        [.. List(section, "ports", IngressLimits.EntriesMax, "ports or ranges, such as 443, \"53/udp\" or \"8000-8099/tcp\"", Ports).SelectMany(ranges => ranges!)]);
+        [.. List(section, "ports", IngressLimits.EntriesMax, "ports or ranges, such as 443, \"53/udp\" or \"8000-8099/tcp\"", Ports).SelectMany(ranges => ranges!)])
+    {
+        ProbesEdges = section.Flag("probe-edges"),
+    };
 
     private static T?[] List<T>(SettingsReader section, string key, int max, string what, Func<string, T?> parse) =>
         section.Texts(key).ToArray() is var texts && texts.Length <= max

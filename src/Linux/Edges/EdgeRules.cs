@@ -1,4 +1,5 @@
 using MeshNet.Linux.Names;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Edges;
 
@@ -18,6 +19,9 @@ internal static class EdgeRules
     /// <summary>With WireGuard's headers, such a segment fits PPPoE, DS-Lite and another WireGuard tunnel.</summary>
     private const int SegmentBytesMax = 1320;
 
+    /// <summary>Only the server's own programs arrive with Linux's initial TTL.</summary>
+    private const string IsFromOutside = "ip ttl != 64";
+
     private const string Masked = "0.0.0.0";
     private const string Links = $"\"{OverlayNames.EdgeLinkPrefix}*\"";
 
@@ -29,11 +33,17 @@ internal static class EdgeRules
     {
         string device = $"\"{EdgeTunnels.DeviceOf(tunnel.Edge)}\"";
         string toClients = $"{tunnel.HostAddress}:{tunnel.ClientPort}";
+        string count = $"update @{CounterSets.Seen} {{ ip daddr . meta l4proto . th dport counter }}";
+        string[] tcp = [.. PortsOf(tunnel).Where(ports => ports.StartsWith("tcp", StringComparison.Ordinal))];
+        string isProbe = $"iifname {device} ct state new tcp option maxseg size {EdgeProbes.SegmentBytes}";
         return $$"""
+            {{CounterSets.Declare(CounterSets.Seen, "ipv4_addr", "1m")}}
             chain visitors {
                 type nat hook prerouting priority dstnat; policy accept;
                 iifname != {{device}} accept
                 ip daddr != {{EdgeAddresses.Of(tunnel.Own)}} drop
+                ip saddr {{EdgeAddresses.Server}} icmp type echo-request {{count}} drop
+                {{Lines(tcp, ports => $"{ports} {IsFromOutside} {count}")}}
                 {{ForClients(tunnel, $"udp dport {tunnel.Own.ClientPort} dnat to {toClients}")}}
                 dnat to {{plan.Address}}
             }
@@ -49,6 +59,7 @@ internal static class EdgeRules
             chain forward {
                 type filter hook forward priority filter; policy drop;
                 ct state invalid drop
+                {{Lines(tcp, ports => $"{isProbe} {ports} reject with icmp type prot-unreachable")}}
                 tcp flags & syn == syn tcp option maxseg size set {{SegmentBytesMax}}
                 iifname {{device}} goto from_edge
                 ct direction reply accept

@@ -2,6 +2,7 @@ using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Devices;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Overlay;
 using MeshNet.Linux.Paths;
 using MeshNet.Linux.Plans;
@@ -67,6 +68,21 @@ public sealed class EdgeTunnels(OverlayHost host) : IDisposable
         return connections.List((protocol, to) => protocol == (byte)ProtocolType.Tcp && to == port)
             .Any(entry => entry.Destination.Equals(EdgeAddresses.Of(tunnel.Own)));
     }
+
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
+    public EdgeArrivals TakeArrivals(EdgeRecord edge)
+    {
+        ILookup<bool, CountedElement> byIsPing = CounterSets
+            .Take(Inside(edge).Namespace, EdgeRules.TunnelTable, element => element)
+            .ToLookup(element => element.What == "ping");
+        return new(byIsPing[true].Any(), [.. byIsPing[false].Select(element => element.Port)]);
+    }
+
+    public Task<EdgePortState> ProbeAsync(IPEndPoint port) => EdgeProbes.ConnectAsync(host.Namespace, port);
+
+    /// <inheritdoc cref="EdgeProbes.Announce"/>
+    public void Announce(EdgeRecord edge, string protocol, IPEndPoint port) =>
+        EdgeProbes.Announce(Inside(edge).Namespace, protocol, port);
 
     public void Dispose()
     {

@@ -97,5 +97,5 @@ internal sealed record CountedElement(string Set, byte[] Key, long Packets, Time
         byte other => $"protocol {other}",
     };
 
-    private ushort Port => BinaryPrimitives.ReadUInt16BigEndian(Key.AsSpan(^4));
+    public ushort Port => BinaryPrimitives.ReadUInt16BigEndian(Key.AsSpan(^4));
 }

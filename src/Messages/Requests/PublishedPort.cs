@@ -11,5 +11,6 @@ public sealed record PublishedPort(string Protocol, IPAddress? HostAddress, usho
     public PortRange OnHost => new(Protocol, HostPort, HostPort);
 
     /// <summary>On all of the host's addresses, or all of one family.</summary>
-    public bool IsOnAll => HostAddress is null || HostAddress.Equals(IPAddress.Any) || HostAddress.Equals(IPAddress.IPv6Any);
+    public bool IsOnAll =>
+        HostAddress is null || HostAddress.Equals(IPAddress.Any) || HostAddress.Equals(IPAddress.IPv6Any);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Serialization.Metadata;
 using MeshNet.Cli;
+using MeshNet.Cli.Edges;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Daemon.Control;
@@ -18,7 +19,7 @@ public static class TraceCommand
         Argument<string> from = new("FROM")
         {
             Description = "A container or service by name, NAME.NETWORK, address or id, on any host; or, alone, an "
-                + "ingress port as PORT or HOST:PORT",
+                + "ingress port as PORT or HOST:PORT, or the name or URL of a site behind an edge",
         };
         Argument<string?> to = new("TO")
         {
@@ -42,6 +43,11 @@ public static class TraceCommand
             }
 
             using DaemonClient daemon = context.Connect(parsed);
+            if (both[0] == TraceTarget.ThisHost)
+            {
+                both[1] = await SiteName.ToTargetAsync(daemon, both[1], cancellation).ConfigureAwait(false);
+            }
+
             string pair = string.Join('/', both.Select(Uri.EscapeDataString));
             TraceEnds ends = await daemon.GetAsync($"/meshnet/trace/{pair}", ModelJson.Default.TraceEnds, cancellation).ConfigureAwait(false);
             Hosts hosts = new(daemon, cancellation);

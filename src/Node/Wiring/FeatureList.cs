@@ -33,6 +33,7 @@ public static class FeatureList
         HostSubnetsFeature.Routes,
         EdgesFeature.Tunnels,
         EgressFeature.Lists,
+        IngressFeature.Crashes,
         DockerFeature.Events,
         TransitFeature.Links,
         PolicyFeature.Reports,

@@ -9,6 +9,12 @@ public static class EdgeAddresses
 
     public static IPAddress Server => At(1);
 
+    /// <summary>The server forwards a ping to this address back to its sender, as it would a visitor.</summary>
+    public static IPAddress Loop => At(2);
+
+    /// <summary>The server answers here if its file has <see cref="Loop"/>, which those of 0.5.0 lack.</summary>
+    public static IPAddress HasLoop => At(3);
+
     public static IPAddress Of(EdgeHost host) => At(HostsOffset + host.Number);
 
     /// <summary>

@@ -13,6 +13,9 @@ public enum EdgeState
     /// <summary>The server answers, but has another file's rules, or none.</summary>
     Outdated,
 
+    /// <summary>The server answers, but forwards nothing.</summary>
+    Blocked,
+
     Unreachable,
 }
 
@@ -27,6 +30,8 @@ public sealed class EdgeHealth
 
     private const int TicksBetweenDials = 3;
     private const int MissesMax = 5;
+    private const int TicksBetweenLoops = 5;
+    private const int LostLoopsMax = 3;
 
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -36,10 +41,14 @@ public sealed class EdgeHealth
     private long _fileSince;
     private long? _fileAnswered;
     private long? _serverAnswered;
+    private int _lostLoops;
+    private bool _isLoopOut;
+    private bool _hasLoop;
     private IPAddress _file = IPAddress.None;
 
     public EdgeState State => this switch
     {
+        _ when _lostLoops >= LostLoopsMax && IsRecent(_serverAnswered) => EdgeState.Blocked,
         _ when IsRecent(_fileAnswered) => EdgeState.Connected,
         _ when IsRecent(_fileSince) => EdgeState.Connecting,
         _ when IsRecent(_serverAnswered) => EdgeState.Outdated,
@@ -47,7 +56,26 @@ public sealed class EdgeHealth
     };
 
     /// <summary>A healthy tunnel needs one ping. The second tells a wrong file from a dead server.</summary>
-    public ImmutableArray<IPAddress> Targets => _ticks - _fileAnswered <= 1 ? [_file] : [_file, EdgeAddresses.Server];
+    public ImmutableArray<IPAddress> Targets
+    {
+        get
+        {
+            ImmutableArray<IPAddress> usual = _ticks - _fileAnswered <= 1 ? [_file] : [_file, EdgeAddresses.Server];
+            return (_ticks % TicksBetweenLoops) switch
+            {
+                0 => [.. usual, EdgeAddresses.Loop],
+                2 when _isLoopOut => [.. usual, EdgeAddresses.HasLoop],
+                _ => usual,
+            };
+        }
+    }
+
+    /// <summary>A ping to <see cref="EdgeAddresses.Loop"/> has come back.</summary>
+    public void Looped()
+    {
+        _isLoopOut = false;
+        _lostLoops = 0;
+    }
 
     public void Follow(EdgeRecord edge)
     {
@@ -66,6 +94,14 @@ public sealed class EdgeHealth
     public bool Tick(long received, bool canDial)
     {
         _ticks++;
+        if (_ticks % TicksBetweenLoops == 0)
+        {
+            // A ping counts as lost only if the server has shown since that it has the rule for it.
+            _lostLoops = Math.Clamp(_lostLoops + (_isLoopOut && _hasLoop ? 1 : -1), 0, LostLoopsMax + 1);
+            _isLoopOut = true;
+            _hasLoop = false;
+        }
+
         if (received != _received)
         {
             _received = received;
@@ -85,6 +121,7 @@ public sealed class EdgeHealth
     public void Answered(IPAddress target)
     {
         _serverAnswered = _ticks;
+        _hasLoop |= target.Equals(EdgeAddresses.HasLoop);
         _fileAnswered = target.Equals(_file) ? _ticks : _fileAnswered;
     }
 

@@ -6,11 +6,26 @@ public static class EdgeMembers
     /// <summary>The host's public key for all edges. A host makes it when it first hears of one.</summary>
     public const string KeyAttribute = "edge-key";
 
-    /// <summary>The names of the edges that do not answer the host.</summary>
+    /// <summary>The names of the edges that do not answer the host, or forward nothing.</summary>
     public const string SilentAttribute = "edges-silent";
 
     /// <summary>The attribute that is set once a WireGuard client of the host was added through this edge.</summary>
     public static string ClientsAttribute(EdgeRecord edge) => $"edge-clients:{edge.Name}";
+
+    /// <summary>The attribute with the host's <see cref="EdgePorts.Summary"/>.</summary>
+    public static string ArrivalsAttribute(EdgeRecord edge) => $"edge-arrivals:{edge.Name}";
+
+    /// <summary>A host of an earlier version would pass a probe on to the container.</summary>
+    public static bool AllKnowProbes(EdgeRecord edge, MeshView view) =>
+        !edge.Hosts.Any(host => view.Nodes.GetValueOrDefault(host.Id)?.Revision < ProtocolRevision.PortOwners);
+
+    /// <summary>
+    /// Where this host's WireGuard clients connect to edges, as phrases such as "7952 of edge cloud".
+    /// </summary>
+    public static IEnumerable<string> ClientPorts(MeshView view) =>
+        from edge in view.Edges
+        where edge.Find(view.Self) is not null && view.AttributeOf(view.Self, ClientsAttribute(edge)).Length > 0
+        select $"{edge.Find(view.Self)!.ClientPort} of edge {edge.Name}";
 
     public static bool KnowsEdges(NodeRecord? host) => host?.Revision >= ProtocolRevision.SingleInterface;
 

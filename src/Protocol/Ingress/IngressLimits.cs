@@ -10,6 +10,9 @@ public sealed record IngressLimits(bool IsEnabled, ValueArray<IPAddress> Address
 
     public static readonly IngressLimits None = new(IsEnabled: true, [], []);
 
+    /// <summary>Whether the daemon tests the ports of edges from outside by itself.</summary>
+    public bool ProbesEdges { get; init; } = true;
+
     /// <summary>Why a host does not open a service's port; null if it does.</summary>
     public string? FindExclusion(IngressService service, NodeRecord host) =>
         service.Hosts?.ToArray() is { } names && !names.Any(name => IngressService.IsNamed(host, name)) ? $"its label names only {Printable.List([.. names])}"

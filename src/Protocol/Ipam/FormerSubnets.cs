@@ -98,7 +98,8 @@ public sealed class FormerSubnets(MeshContext context, Subnets subnets, Ipv6Subn
         bool isDrawn = draft.Traits.HasFlag(NetworkTraits.AnyIpv6Subnet)
             && _byName.Values.All(former => former.Ipv6 != draft.Ipv6);
         Ipv6Subnet? formerIpv6 = Ipv6Of(draft.Name);
-        return isDrawn && formerIpv6?.PrefixLength == draft.Ipv6?.PrefixLength ? draft with { Ipv6 = formerIpv6 } : draft;
+        bool fits = formerIpv6?.PrefixLength == draft.Ipv6?.PrefixLength;
+        return isDrawn && fits ? draft with { Ipv6 = formerIpv6 } : draft;
     }
 
     private Block? FreeSubnet(FormerSubnet? former, byte? size) =>

@@ -107,6 +107,9 @@ internal sealed class EdgeService(MeshContext context)
         string name when view.Nodes.Values.Any(host => HostNames.Matches(host.Name, name)) => new(
             $"{name} is the name of a host: choose another, or take that host out of the mesh first",
             RefusalCode.NameTaken),
+        string name when InterfaceNames.IsMisread(name) => new(
+            $"wg-quick cannot name an interface '{name}', which it reads as a keyword: use a name such as {name}1",
+            RefusalCode.Invalid),
         _ when Live.FirstOrDefault(edge => edge.Address == asked.Address) is { } twin =>
             new($"{asked.Address} is already edge {twin.Name}: use that one, or remove it first", RefusalCode.InUse),
         _ when Live.Length >= EdgesMax =>

@@ -222,7 +222,8 @@ public sealed class NetworkHandles(
         }
 
         _renewals[engineId] = null;
-        context.Requester.Acquire(SpaceId.AutomaticPool, restored.Subnet, restored.Subnet.PrefixLength, context.Now, _ =>
+        Block subnet = restored.Subnet;
+        context.Requester.Acquire(SpaceId.AutomaticPool, subnet, subnet.PrefixLength, context.Now, _ =>
         {
             // The next Advance follows the draft again: the owner's answer may bring a network of its name.
             _renewals.Remove(engineId);

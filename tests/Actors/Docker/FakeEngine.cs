@@ -170,7 +170,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
         Answer($"connect {containerId[0]}", () =>
         {
-            Configure(containerId, Configs[containerId] with { Networks = [.. Configs[containerId].Networks, network] });
+            Configure(
+                containerId, Configs[containerId] with { Networks = [.. Configs[containerId].Networks, network] });
             return true;
         });
 

@@ -1,6 +1,8 @@
 namespace MeshNet.Lab.Tests;
 
-/// <summary>Docker 29 drops a container's network at a failed start. These tests expect the same of every engine.</summary>
+/// <summary>
+/// Docker 29 drops a container's network at a failed start. These tests expect the same of every engine.
+/// </summary>
 public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
 {
     private static readonly string[] Database =
@@ -33,7 +35,8 @@ public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
         Assert.Equal("02:00:00:00:00:09", (await Node2.In("db", "cat", "/sys/class/net/eth0/address")).Output);
 
         Task Knows(string name) => Eventually.Prints(
-            $"{name} is known", () => Node2.MeshNet("endpoint", "ls"), all => all.Contains(name, StringComparison.Ordinal));
+            $"{name} is known", () => Node2.MeshNet("endpoint", "ls"),
+            all => all.Contains(name, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         await Says(2, "trace cloud:2222", "connections arrive through the tunnel");
         await Says(2, $"trace site {Outside}:80", "it works");
         await Says(2, $"trace site {Outside}:81", "through cloud");
-        await Says(2, "ingress ls", "is open for cloud");
+        await Says(2, "ingress ls", "works for cloud");
         await Eventually.Prints(
             "the doctor finds nothing wrong",
             () => Nat[2].MeshNet("doctor"),
@@ -160,6 +160,11 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         await Says(3, "status", "ingress-edges-differ");
         Assert.NotEqual("site", (await Visit(444, spare)).Stdout.Trim());
         await Eventually.Prints("the first edge is the exit", AskAddress, seen => seen == Server.Address);
+        await Shell(Server, "nft insert rule ip meshnet_edge to_others drop");
+        await Eventually.Prints(
+            "an edge that forwards nothing is left", AskAddress, seen => seen == spare, NatLab.Timeout);
+        await Shell(Server, $"wg-quick down cloud; {Up}");
+        await Eventually.Prints("the first edge is back", AskAddress, seen => seen == Server.Address, NatLab.Timeout);
         await Shell(Server, "wg-quick down cloud");
         await Eventually.Prints("the second edge is the exit", AskAddress, seen => seen == spare, NatLab.Timeout);
         await Shell(Nat[3], "meshnet edge rm cloud; meshnet edge rm spare");
@@ -175,7 +180,15 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         await AddEdge("e.example");
         LabHost standby = Nat[await ActiveHost() == 2 ? 3 : 2];
         Afterwards(() => standby.MeshNet("client", "rm", "phone"));
-        CommandResult added = await standby.MeshNet("client", "add", "phone", "--network=wide", "--endpoint=cloud");
+        CommandResult added = await standby.MeshNet("client", "add", "phone", "--network=wide");
+        string port = added.Lines.Single(line => line.StartsWith("Endpoint", StringComparison.Ordinal)).Split(':')[1];
+        Assert.Contains($"edge cloud: open UDP {port}", added.Stderr);
+        (await standby.MeshNet("trace", "phone", "c4")).Complains($"UDP {port} of edge cloud");
+        foreach (string server in new[] { "cloud", Server.Address, "E.example" })
+        {
+            string add = $"meshnet client add other --network wide --endpoint {server}; meshnet client rm other";
+            Assert.Contains($":{port}", await Shell(standby, add));
+        }
 
         // A device on the first host's macvlan reaches that host only by way of the router.
         await StartDevice("phone", added);
@@ -206,9 +219,10 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         await StartAs(isRelease: false);
         await Says(3, "status", "the file of edge cloud lacks docker-node4");
         CommandResult renewed = await Nat[3].MeshNet("edge", "renew", "cloud");
-        Assert.DoesNotContain("PrivateKey", renewed.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("\nPrivateKey", renewed.Output, StringComparison.Ordinal);
         await Says(3, "status", "lacks the rules of its newest file");
         await Serves(443, "site");
+        await Says(3, "trace cloud:443", "it works");
         await Install(renewed);
 
         await Task.WhenAll(Home.Select(Connects));

@@ -133,6 +133,9 @@ internal sealed class FakeControl
     Task<EdgeRow[]> IMeshEdges.ListAsync(ushort? port, CancellationToken cancellation) =>
         Task.FromResult<EdgeRow[]>([new("cloud", "203.0.113.7:7951", ["443/tcp"], ["docker-node1"], "connected")]);
 
+    Task<EdgeRow[]> IMeshEdges.TestAsync(CancellationToken cancellation) =>
+        Service<IMeshEdges>().ListAsync(null, cancellation);
+
     Task<string> IMeshEdges.RemoveAsync(string name, CancellationToken cancellation) =>
         Task.FromResult($"removed edge {name}");
 

@@ -31,6 +31,18 @@ public sealed class EdgeHealthTests
         Assert.Equal(EdgeState.Outdated, After(EdgeAddresses.Server, EdgeAddresses.OfFile(s_edge)));
     }
 
+    [Theory]
+    [InlineData(true, EdgeState.Blocked)]
+    [InlineData(false, EdgeState.Connected)]
+    public void A_server_that_returns_no_ping_is_blocked_unless_its_file_is_too_old(bool isNew, EdgeState state)
+    {
+        IPAddress[] answering = [EdgeAddresses.OfFile(s_edge), isNew ? EdgeAddresses.HasLoop : EdgeAddresses.Server];
+        EdgeState[] states = [.. Enumerable.Range(0, 5).Select(_ => After(answering))];
+        Assert.Equal([EdgeState.Connected, state, state], states[2..]);
+        _health.Looped();
+        Assert.Equal(EdgeState.Connected, _health.State);
+    }
+
     private EdgeState After(params IPAddress[] answering)
     {
         for (int tick = 0; tick < 6; tick++)

@@ -48,6 +48,8 @@ public sealed class EdgeServiceTests
     [InlineData("twin", 1, RefusalCode.InUse)]
     [InlineData("", 2, RefusalCode.Invalid)]
     [InlineData("a\nb", 2, RefusalCode.Invalid)]
+    [InlineData("hel", 2, RefusalCode.Invalid)]
+    [InlineData("default", 2, RefusalCode.Invalid)]
     [InlineData("sixteen-letters1", 2, RefusalCode.Invalid)]
     public void A_bad_edge_is_refused(string name, byte number, RefusalCode code) =>
         Assert.Equal(code, _cluster.Ask<Refused>(1, Add(name, number)).Code);

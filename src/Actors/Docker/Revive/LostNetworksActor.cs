@@ -169,7 +169,8 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
         if (step.Failure is { } failure and not EngineException { Fault: EngineFault.TimedOut })
         {
             Queue.Failed(step.Id, Now);
-            _log.Warning("container {0}: restoring its networks: {1}", EndpointRecord.ShortId(step.Id), failure.Message);
+            _log.Warning(
+                "container {0}: restoring its networks: {1}", EndpointRecord.ShortId(step.Id), failure.Message);
             return;
         }
 

@@ -24,7 +24,8 @@ internal sealed record RevivalOutcome(string Id, RevivalState State, string Erro
 internal sealed class Revival(IEngine engine, EngineListing listing, RequiredNetworks required)
 {
     /// <summary>"remote: " is Docker's prefix for errors from a network or IPAM plugin.</summary>
-    private static readonly string[] s_networkErrors = ["plugin", "remote: ", "network", "endpoint", EngineNames.Driver];
+    private static readonly string[] s_networkErrors =
+        ["plugin", "remote: ", "network", "endpoint", EngineNames.Driver];
     private static readonly string[] s_dependencyErrors = ["non running container", "is not running", "is restarting"];
 
     private readonly HashSet<string> _inMesh =
@@ -49,7 +50,9 @@ internal sealed class Revival(IEngine engine, EngineListing listing, RequiredNet
         return [.. outcomes];
     }
 
-    /// <summary>Docker keeps the error of the last failed start. A container that ended or was stopped has none.</summary>
+    /// <summary>
+    /// Docker keeps the error of the last failed start. A container that ended or was stopped has none.
+    /// </summary>
     private static bool HasFailed(EngineContainerDetails container, string[] errors) =>
         container is { Running: false, NeverRan: false }
         && errors.Any(error => container.StartError.Contains(error, StringComparison.Ordinal));

@@ -1,0 +1,65 @@
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+
+namespace MeshNet.Cli.Edges;
+
+/// <summary>Turns a site's name or URL into the destination of a trace.</summary>
+public static class SiteName
+{
+    /// <returns>EDGE:PORT if the site's address is an edge's; else the text, and a URL as HOST:PORT.</returns>
+    /// <exception cref="CliException">The name leads to no edge, and is no host's.</exception>
+    public static async Task<string> ToTargetAsync(DaemonClient daemon, string text, CancellationToken cancellation)
+    {
+        bool isUrl = text.Contains("://", StringComparison.Ordinal);
+        if (!Uri.TryCreate(isUrl ? text : $"site://{text}", UriKind.Absolute, out Uri? site)
+            || (!isUrl && !site.Host.Contains('.', StringComparison.Ordinal)))
+        {
+            return text;
+        }
+
+        string protocol = !isUrl && site.AbsolutePath == "/udp" ? "/udp" : "";
+        string plain = isUrl && site.Port > 0 ? $"{site.Host}:{site.Port}" : text;
+        EdgeRow[] edges =
+            await daemon.GetAsync("/meshnet/edges", ModelJson.Default.EdgeRowArray, cancellation).ConfigureAwait(false);
+        if (edges.Length == 0 || edges.Any(one => one.Name == site.Host)
+            || await IsHostAsync(daemon, site.Host, cancellation).ConfigureAwait(false))
+        {
+            return plain;
+        }
+
+        string[] addresses = await ResolveAsync(site.IdnHost, cancellation).ConfigureAwait(false);
+        if (edges.FirstOrDefault(one => addresses.Contains(one.ResolvedAddress ?? one.Address.Split(':')[0]))
+            is { } edge)
+        {
+            int usual = edge.Ports.Contains("80/tcp") && !edge.Ports.Contains("443/tcp") ? 80 : 443;
+            return $"{edge.Name}:{(site.Port > 0 ? site.Port : usual)}{protocol}";
+        }
+
+        IEnumerable<string> known = edges.Select(one => $"{one.Name} is at {one.ResolvedAddress ?? one.Address}");
+        return site.HostNameType != UriHostNameType.Dns ? plain : throw new CliException(
+            $"{site.Host} has the address {string.Join(", ", addresses)} here, but edge {string.Join(", ", known)}: "
+            + "correct its DNS record, or trace EDGE:PORT");
+    }
+
+    private static async Task<bool> IsHostAsync(DaemonClient daemon, string name, CancellationToken cancellation)
+    {
+        NodeRow[] hosts =
+            await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
+        return hosts.Any(host => host.IsMember() && host.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    private static async Task<string[]> ResolveAsync(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            IPAddress[] found =
+                await Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork, cancellation).ConfigureAwait(false);
+            return [.. found.Select(address => $"{address}")];
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
+        {
+            throw new CliException(
+                $"{name} has no IPv4 address ({failure.Message}): give the site an A record with its edge's address");
+        }
+    }
+}
