@@ -166,14 +166,29 @@ public static class TraceSearch
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
                 + (from.Matches[0].Endpoint.IsContainer
-                    ? Connecting(view, from.Matches[0], to.Matches[0].Network)
-                    : Connecting(view, to.Matches[0], from.Matches[0].Network)),
+                    ? Connecting(view, from.Matches, to.Matches[0].Network)
+                    : Connecting(view, to.Matches, from.Matches[0].Network)),
                 RefusalCode.BadArgument);
     }
 
-    private static string Connecting(MeshView view, Found container, NetworkView network) =>
-        $"Connect one to the other's, on {TracePair.NameOf(view, container.Endpoint.Owner)}: "
-        + ShellCommand.Of($"docker network connect {network.Record.Name} {container.Name}");
+    /// <summary>Names every replica: with only one connected, the next trace passes while the others fail.</summary>
+    private static string Connecting(MeshView view, Found[] matches, NetworkView network)
+    {
+        // The same name on another network may belong to another application.
+        Found[] replicas = [.. matches.Where(found => found.Network.Id == matches[0].Network.Id)];
+        IEnumerable<string> steps =
+            from replica in replicas.Take(ListedMax)
+            let command = ShellCommand.Of($"docker network connect {network.Record.Name} {replica.Name}")
+            group command by replica.Endpoint.Owner into host
+            select $"on {TracePair.NameOf(view, host.Key)}: {string.Join(" && ", host)}";
+        string advice = replicas.Length switch
+        {
+            1 => "Connect one to the other's",
+            <= ListedMax => "Connect each replica",
+            _ => $"Connect all {replicas.Length} replicas. For the first {ListedMax}",
+        };
+        return $"{advice}, {string.Join("; ", steps)}";
+    }
 
     /// <summary>A stopped container has no endpoint, but its host still reports its use of the network.</summary>
     private static ControlException? Stopped(MeshView view, string text)

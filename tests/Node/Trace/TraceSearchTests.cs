@@ -64,6 +64,30 @@ public sealed class TraceSearchTests
     }
 
     [Fact]
+    public void The_advice_to_connect_a_service_covers_every_replica()
+    {
+        MeshView view = View with
+        {
+            Networks = ImmutableSortedDictionary.CreateRange(
+            [
+                Network(1, "front",
+                [
+                    Endpoint(0x11, Node1, "w1", 11, "web"),
+                    Endpoint(0x12, Node2, "w2", 12, "web"),
+                    Endpoint(0x13, Node1, "w3", 13, "web"),
+                ]),
+                Network(2, "back", [Endpoint(0x21, Node1, "db", 21)]),
+                Network(3, "unrelated", [Endpoint(0x31, Node1, "w4", 31, "web")]),
+            ]),
+        };
+        Assert.EndsWith(
+            "on host1: docker network connect back w1 && docker network connect back w3; "
+            + "on host2: docker network connect back w2",
+            Assert.Throws<ControlException>(() => TraceSearch.FindEnds(view, "web", "db:80")).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_virtual_ip_without_backends_says_how_to_get_one() => Assert.Contains(
         "--network yard --network-alias shop", Assert.Throws<ControlException>(() => TraceSearch.FindEnds(WithService(), "web", "10.0.0.200")).Message, StringComparison.Ordinal);
 
