@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, manual, long, lab, demo, compose-lab, chaos, docker-20.10, docker-26, guest, arm64, simulator, simulator-nat, coincidences,
+        stage: [quick, manual, long, lab, demo, compose-lab, hosts, chaos, docker-20.10, docker-26, guest, arm64, simulator, simulator-nat, coincidences,
           coincidences-nat]
     steps:
       - uses: actions/checkout@v4

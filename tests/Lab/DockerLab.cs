@@ -76,6 +76,13 @@ public sealed class DockerLab : IAsyncLifetime
     /// <summary>The file of the network namespace of the host that stands outside.</summary>
     public string OutsideNamespace => $"/run/netns/{Prefix}outside";
 
+    /// <summary>The file of the network namespace of the Nth site's router.</summary>
+    public string RouterNamespace(int site) => $"/run/netns/{Prefix}r{site}";
+
+    /// <summary>Runs a shell command at the top of the checkout. The lab's scripts in it act on this lab.</summary>
+    public Task<CommandResult> Shell(string command, TimeSpan timeout) =>
+        Command.Run("env", ["-C", RepositoryRoot(), $"MESHNET_LAB_PREFIX={Prefix}", "sh", "-c", command], timeout);
+
     /// <summary>The engine that a host has now.</summary>
     public string EngineOf(int number) => File.ReadAllText($"/var/tmp/{Prefix}lab/h{number}/engine").Trim();
 

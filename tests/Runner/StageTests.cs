@@ -96,6 +96,8 @@ public sealed class StageTests : IDisposable
     [InlineData("--crowded --quick", "--crowded goes only with")]
     [InlineData("--repeat 2", "--repeat works only with --filter")]
     [InlineData("--long --release", "--release comes first")]
+    [InlineData("--hosts 0", "not a number of seeds")]
+    [InlineData("--hosts 5 --all", "--hosts goes only with")]
     [InlineData("--share 2", "--share works only with --all")]
     [InlineData("--all --share 2", "give 1 to 1")]
     public async Task Options_that_contradict_each_other_are_refused(string options, string expected) =>

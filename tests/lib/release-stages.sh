@@ -2,7 +2,7 @@
 # The stages of tests/run --release.
 # shellcheck disable=SC2034,SC2154 # tests/release reads the lists, and lab/lib/common.sh sets $repository
 
-stages=(quick manual long lab demo compose-lab chaos docker-20.10 docker-26 docker-29 guest arm64
+stages=(quick manual long lab demo compose-lab hosts chaos docker-20.10 docker-26 docker-29 guest arm64
   simulator simulator-nat coincidences coincidences-nat)
 declare -A described=(
   [quick]='format, linters and the tests that need no root, including those of the docs'
@@ -11,6 +11,7 @@ declare -A described=(
   [lab]='all tests on the newest Docker that Debian serves, also the long ones, except those of the manual'
   [demo]='lab/demo on the native program'
   [compose-lab]='the lab of docker-compose.lab.yml'
+  [hosts]='100 seeds of drawn containers and events on whole hosts'
   [chaos]='ten minutes of random faults on five engines'
   [docker-20.10]='one test of each feature, and what differs between engines, on Docker 20.10'
   [docker-26]='the same on Docker 26'
@@ -50,6 +51,7 @@ test_stage() {
     lab) "$run" --long --only Lab --without Documents ;;
     demo) "$repository/lab/demo" --native ;;
     compose-lab) "$run" --long --only Deploy --filter FullyQualifiedName~.ComposeLabTests. ;;
+    hosts) with_seed "$1" tests/run --hosts 100 --seed ;;
     chaos) with_seed "$1" tests/run --chaos 10m --seed ;;
     docker-*) "$run" --only Lab --engine "${1#docker-}" --filter "$(listed_tests selection)|$(listed_tests engines)" ;;
     guest) "$run" --guest ;;

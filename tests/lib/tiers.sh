@@ -6,6 +6,7 @@
 long_always=(
   UpgradeTests.A_rolling_upgrade_and_a_downgrade_lose_no_packet_and_no_state
   NatHealingTests
+  WholeHostTests
   MachineTests.At_boot_the_plugin_is_there_before_dockerd_and_containers_come_back
   MachineTests.An_upgrade_and_the_way_back_lose_no_packet
 )

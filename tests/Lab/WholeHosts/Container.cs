@@ -1,0 +1,115 @@
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+/// <summary>A drawn container. It serves TCP and UDP at <see cref="OwnPort"/> and at the hosts' port numbers.</summary>
+internal sealed record Container(string Name, int Host, Network[] Networks)
+{
+    public const int OwnPort = 80;
+    public const int SidecarPort = 81;
+
+    public bool IsRunning { get; init; } = true;
+
+    public bool IsLabelled { get; init; }
+
+    public string Restart { get; init; } = "no";
+
+    /// <summary>A second container shares its network namespace, and serves at <see cref="SidecarPort"/>.</summary>
+    public bool HasSidecar { get; init; }
+
+    /// <summary>On its first network, or on all if it is labelled.</summary>
+    public string? Alias { get; init; }
+
+    public Mapping[] Published { get; init; } = [];
+
+    public Mapping[] Ingress { get; init; } = [];
+
+    public AllowRule[] Allowed { get; init; } = [];
+
+    public string? Egress { get; init; }
+
+    public string Sidecar => $"{Name}-sidecar";
+
+    public string[] Names => HasSidecar ? [Name, Sidecar] : [Name];
+
+    public string ServerAt(int port) => port == SidecarPort ? Sidecar : Name;
+
+    public bool HasAlias(string alias, Network network) =>
+        Alias == alias && (IsLabelled ? Networks.Contains(network) : Networks[0] == network);
+
+    public IEnumerable<Line> Run()
+    {
+        Network[] further = IsLabelled ? [] : Networks[1..];
+        string verb = further.Length == 0 ? "run -d" : "create";
+        yield return Docker($"{verb} --name {Name} --restart {Restart} -v /data {Options()} who {Name} {Listeners()}");
+        foreach (Network network in further)
+        {
+            yield return Docker($"network connect {network.Name} {Name}");
+        }
+
+        if (further.Length > 0)
+        {
+            yield return Docker($"start {Name}");
+        }
+
+        if (HasSidecar)
+        {
+            string options = $"--restart {Restart} --network container:{Name}";
+            yield return Docker($"run -d --name {Sidecar} {options} who {Sidecar} {SidecarPort}");
+        }
+    }
+
+    public Line Remove() => Docker($"rm -fv {string.Join(' ', Names)}");
+
+    public Line Docker(string arguments) => new(Host, $"docker {arguments}");
+
+    /// <summary>The options of <c>docker run</c> that concern networks.</summary>
+    public string Options()
+    {
+        string[] aliases = Alias is null ? [] : [Alias];
+        string[] attachment = IsLabelled
+            ? [
+                "--network none",
+                .. Label("network", Networks.Select(network => network.Name)),
+                .. Label("alias", aliases),
+                .. Label("publish", Published),
+            ]
+            : [
+                $"--network {Networks[0].Name}",
+                .. aliases.Select(alias => $"--network-alias {alias}"),
+                .. Published.Select(mapping => $"-p {mapping}"),
+            ];
+        string[] options =
+        [
+            .. attachment,
+            .. Label("ingress", Ingress),
+            .. Label("allow", Allowed),
+            .. Label("egress", Egress is null ? [] : [Egress]),
+        ];
+        return string.Join(' ', options);
+    }
+
+    private static string[] Label(string name, IEnumerable<object> entries) =>
+        string.Join(',', entries) is { Length: > 0 } value ? [$"-l 'meshnet.{name}={value}'"] : [];
+
+    /// <summary>From a UDP port that is published under its own number, the server calls its peer first.</summary>
+    private string Listeners()
+    {
+        string peer = $"{(Topology.IsAtHome(Host) ? Topology.Router : Topology.Internet)},{Topology.PeerPort}";
+        return string.Join(' ', Topology.PortNumbers.Prepend(OwnPort).Select(
+            number => Published.Contains(new(new(number, "udp"), number)) ? $"{number},{peer}" : $"{number}"));
+    }
+}
+
+/// <param name="Hosts">Where an ingress port opens; null for all members.</param>
+internal sealed record Mapping(Port Port, int Target, int[]? Hosts = null)
+{
+    public bool OpensOn(int host) => (Hosts ?? Topology.Members).Contains(host);
+
+    public override string ToString() => $"{Port.Number}:{Target}/{Port.Protocol}"
+        + (Hosts is null ? "" : $"@{string.Join('+', Hosts.Select(Topology.NameOf))}");
+}
+
+/// <summary>One rule of <c>meshnet.allow</c>. A part that is null matches everything.</summary>
+internal sealed record AllowRule(string? Sender, Port? Port)
+{
+    public override string ToString() => Sender is null ? $"{Port}" : $"from:{Sender} {Port}".TrimEnd();
+}

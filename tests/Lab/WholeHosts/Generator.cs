@@ -1,0 +1,130 @@
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+/// <summary>Draws the plan of a seed. Any change here gives every seed another plan.</summary>
+internal sealed class Generator
+{
+    private const int IncidentCount = 6;
+
+    private static readonly string[] s_aliases = ["web", "api"];
+
+    private readonly Random _random;
+    private readonly Network[] _meshNetworks;
+    private readonly List<Container> _containers = [];
+
+    private Generator(int seed)
+    {
+        _random = new(seed);
+        _meshNetworks =
+        [
+            new("two", Pick(Topology.Members), Shape.TwoInterfaces, Chance(40)),
+            new("one", Pick(Topology.Members), Shape.OneInterface, Chance(40)),
+            new("back", Pick(Topology.Members), Pick(Shape.TwoInterfaces, Shape.OneInterface), Chance(40), Chance(50)),
+        ];
+    }
+
+    public static Plan Draw(int seed) => new Generator(seed).DrawPlan();
+
+    private static Network BridgeOf(int host) => new($"bridge{host}", host, Shape.Bridge);
+
+    private Plan DrawPlan()
+    {
+        int count = _random.Next(10, 21);
+        while (_containers.Count < count)
+        {
+            _containers.Add(WithPorts(DrawContainer($"c{_containers.Count + 1}")));
+        }
+
+        int[] upgraded = Chance(15) ? Pick<int[]>(Topology.Members, [Pick(Topology.Members)]) : [];
+        Plan plan = new([.. _containers], upgraded, []);
+        while (plan.Incidents.Length < IncidentCount)
+        {
+            plan = plan with { Incidents = [.. plan.Incidents, .. DrawIncident(plan.Steps()[^1].After)] };
+        }
+
+        return plan;
+    }
+
+    /// <summary>Nothing if the drawn kind cannot happen. Each port makes a container more likely to be hit.</summary>
+    private Incident[] DrawIncident(World world)
+    {
+        IncidentKind kind = Pick(Enum.GetValues<IncidentKind>());
+        int host = Pick(Topology.Members);
+        Incident[] possible =
+        [
+            .. from container in _containers
+               from network in _meshNetworks.Append(BridgeOf(container.Host))
+               let incident = new Incident(kind, host, container.Name, network)
+               where incident.StepsIn(world).Length > 0
+               from _ in Enumerable.Range(0, 1 + (2 * (container.Published.Length + container.Ingress.Length)))
+               select incident,
+        ];
+        return possible.Length == 0 ? [] : [Pick(possible)];
+    }
+
+    private Container DrawContainer(string name)
+    {
+        int host = Pick(1, 2, 2, 3, 3);
+        Container container = new(name, host, [BridgeOf(host)])
+        {
+            Restart = Pick("no", "always", "always", "unless-stopped", "unless-stopped"),
+            HasSidecar = Chance(12),
+            Alias = Chance(60) ? Pick(s_aliases) : null,
+        };
+        if (Chance(20))
+        {
+            return container;
+        }
+
+        return container with
+        {
+            Networks = [.. _random.GetItems(_meshNetworks, Pick(1, 1, 2)).Distinct()],
+            IsLabelled = Chance(25),
+            Allowed = Chance(30) ? [DrawRule()] : [],
+            Egress = Chance(30) ? Pick(EgressModel.Lists) : null,
+        };
+    }
+
+    private AllowRule DrawRule()
+    {
+        string sender = Chance(50) ? Pick(s_aliases) : $"c{_random.Next(1, 11)}";
+        Port port = new(Container.OwnPort, Pick(Topology.Protocols));
+        return Pick<AllowRule>(new(sender, null), new(null, port), new(sender, port));
+    }
+
+    /// <summary>
+    /// Numbers collide, but no port of one host gets two owners: the winner would depend on the order of a boot.
+    /// <see cref="IncidentKind.PortConflict"/> and <see cref="IncidentKind.FailedStart"/> ask for ports that are taken.
+    /// </summary>
+    private Container WithPorts(Container container)
+    {
+        foreach (Port port in Topology.Ports)
+        {
+            int target = Chance(60) ? port.Number : container.HasSidecar ? Container.SidecarPort : Container.OwnPort;
+            if (Chance(18) && Model.Owners([.. _containers, container], container.Host, port).Length == 0)
+            {
+                container = container with { Published = [.. container.Published, new(port, target)] };
+            }
+
+            int[]? hosts = Pick<int[]?>(
+                null, [Topology.Rented], [Topology.Edge], [Topology.Rented, Topology.Edge], [Pick(Topology.Members)]);
+            Mapping claim = new(port, target, hosts);
+            Container? first = _containers.Find(other => other.Ingress.Any(mapping => mapping.Port == port));
+            bool isWanted = first is null ? Chance(15) : AreReplicas(first, container);
+            bool isTaken = _containers.Append(container)
+                .Any(other => claim.OpensOn(other.Host) && other.Published.Any(mapping => mapping.Port == port));
+            if (isWanted && !isTaken && !container.Networks[0].IsBridge)
+            {
+                container = container with { Ingress = [.. container.Ingress, claim] };
+            }
+        }
+
+        return container;
+    }
+
+    private static bool AreReplicas(Container one, Container other) =>
+        one.Alias is not null && one.Alias == other.Alias && one.Networks[0] == other.Networks[0];
+
+    private bool Chance(int percent) => _random.Next(100) < percent;
+
+    private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
+}

@@ -1,0 +1,52 @@
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+/// <summary>The generator, the model and the shrinking, without a lab.</summary>
+public sealed class GeneratorTests
+{
+    private static readonly Port s_port = new(8000, "tcp");
+    private static readonly Network[] s_networks = [new("one", 2, Shape.OneInterface)];
+
+    private static readonly World s_shop = new(
+    [
+        new("shop", 2, s_networks) { Ingress = [new(s_port, 80, [Topology.Rented])] },
+        new("admin", 2, s_networks) { Published = [new(s_port, 80)] },
+    ]);
+
+    [Fact]
+    public void A_seed_always_gives_the_same_commands() => Assert.Equal(
+        Generator.Draw(7).Steps().SelectMany(step => step.Lines),
+        Generator.Draw(7).Steps().SelectMany(step => step.Lines));
+
+    [Fact]
+    public void The_seeds_of_CI_have_every_kind_of_event() => Assert.Empty(Enum.GetValues<IncidentKind>().Except(
+        WholeHostTests.SeedsOfCi.SelectMany(seed => Generator.Draw(seed).Incidents, (_, incident) => incident.Kind)));
+
+    [Theory]
+    [InlineData(Topology.Rented, "shop 203.0.113.10", null)]
+    [InlineData(Topology.Rented, "shop 240.0.0.1", false)]
+    [InlineData(Topology.Rented, "- timeout", false)]
+    [InlineData(Topology.Rented, "admin 203.0.113.10", true)]
+    [InlineData(Topology.Edge, "- timeout", null)]
+    [InlineData(Topology.Edge, "shop 203.0.113.10", true)]
+    public void A_visitor_may_wait_for_the_right_answer_but_never_get_another(int host, string answer, bool? isFinal)
+    {
+        Probe probe = Model.Probes(s_shop)
+            .Single(one => (one.Client, one.Target, one.Port) == (Client.Internet, Topology.Ipv4Of(host), s_port));
+
+        Assert.Equal(isFinal, probe.Judge(answer, probe.Source)?.IsFinal);
+    }
+
+    [Fact]
+    public async Task Shrinking_keeps_only_the_containers_that_matter_even_if_no_finding_names_them()
+    {
+        string[] needed = ["c2", "c7"];
+
+        Failure smallest = await Play(Generator.Draw(1))!.Shrink(plan => Task.FromResult(Play(plan)), replaysMax: 40);
+
+        Assert.Equal(needed, smallest.Plan.Containers.Select(container => container.Name));
+
+        Failure? Play(Plan plan) => needed.Except(plan.Containers.Select(container => container.Name)).Any()
+            ? null
+            : new(plan, [.. plan.Steps()], [new("fault", "", ["c2"])]);
+    }
+}

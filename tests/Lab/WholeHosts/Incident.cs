@@ -1,0 +1,106 @@
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+internal enum IncidentKind
+{
+    Restart,
+    StopAndStart,
+    Recreate,
+    Connect,
+    Disconnect,
+    FailedStart,
+    PortConflict,
+    KilledDaemon,
+    DockerRestart,
+    FirewallReload,
+    BootAndPrune,
+}
+
+/// <summary>Commands, after which the oracle compares the hosts with <paramref name="After"/>.</summary>
+internal sealed record Step(string Title, World After, Line[] Lines);
+
+/// <summary>A drawn event. Each kind uses the parameters that it needs.</summary>
+internal sealed record Incident(IncidentKind Kind, int Host, string Container, Network Network)
+{
+    /// <summary>As a ruleset file with <c>flush ruleset</c> does, on a host that saves Docker's rules.</summary>
+    private const string ReloadFirewall = "sh -ec 'iptables-save >/run/v4; ip6tables-save >/run/v6; "
+        + "nft flush ruleset; iptables-restore /run/v4; ip6tables-restore /run/v6'";
+
+    /// <summary>No steps if it cannot happen in this world, so any part of a plan is a valid plan.</summary>
+    public Step[] StepsIn(World world) => (Kind, world.Find(Container)) switch
+    {
+        (IncidentKind.KilledDaemon, _) =>
+            [Step(world, Line.Lab($"stop {Host} meshnet KILL"), Line.Lab($"start {Host} meshnet"))],
+        (IncidentKind.DockerRestart, _) => [RestartDocker(world)],
+        (IncidentKind.FirewallReload, _) => [Step(world, new Line(Host, ReloadFirewall))],
+        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world)],
+        (IncidentKind.Restart, { } one) => [Start(world, one, "restart")],
+        (IncidentKind.StopAndStart, { IsRunning: true } one) =>
+        [
+            Step(world.With(one with { IsRunning = false }), one.Docker($"stop {string.Join(' ', one.Names)}")),
+            Start(world, one, "start"),
+        ],
+        (IncidentKind.Recreate, { } one) =>
+            [Step(world.With(one with { IsRunning = true }), [one.Remove(), .. one.Run()])],
+        (IncidentKind.Connect, { IsLabelled: false } one) when CanConnect(world, one) =>
+            [Reconnect(world, one with { Networks = [.. one.Networks, Network] }, "connect")],
+        (IncidentKind.Disconnect, { IsLabelled: false } one) when one.Networks.Skip(1).Contains(Network) =>
+            [Reconnect(world, one with { Networks = [.. one.Networks.Except([Network])] }, "disconnect")],
+
+        // A twin fails at a port that is taken, or else at its missing program.
+        (IncidentKind.FailedStart, { } one) =>
+            [Step(world, one.Docker($"run --rm {one.Options()} --entrypoint /missing who") with { MustFail = true })],
+        (IncidentKind.PortConflict, { IsRunning: true } one) when RivalOf(world, one) is { } rival =>
+            [Step(world with { Rival = rival }, [.. rival.Run()]), Step(world, rival.Remove())],
+        _ => [],
+    };
+
+    private Step Step(World after, params Line[] lines) => new($"{Kind}", after, lines);
+
+    /// <summary>A sidecar follows its container, or it would stay in the old namespace.</summary>
+    private Step Start(World world, Container one, string verb) =>
+        Step(world.With(one with { IsRunning = true }), [.. one.Names.Select(name => one.Docker($"{verb} {name}"))]);
+
+    private Step Reconnect(World world, Container changed, string verb) =>
+        Step(world.With(changed), changed.Docker($"network {verb} {Network.Name} {changed.Name}"));
+
+    /// <summary>A prune may have removed a network that nobody uses. An egress list does not cover a bridge.</summary>
+    private bool CanConnect(World world, Container one) => world.Networks.Except(one.Networks).Contains(Network)
+        && (!Network.IsBridge || (Network.Host == one.Host && one.Egress is null));
+
+    private Container? RivalOf(World world, Container holder)
+    {
+        Mapping? held = holder.Ingress.FirstOrDefault() ?? holder.Published
+            .Select(mapping => mapping with { Hosts = [holder.Host] })
+            .FirstOrDefault();
+        return held is null || Network.IsBridge || !world.Networks.Contains(Network)
+            ? null
+            : new("rival", Host, [Network]) { Ingress = [held with { Target = WholeHosts.Container.OwnPort }] };
+    }
+
+    private World AfterDockerStarts(World world) =>
+        new([.. world.Containers.Select(one => one.Host == Host ? one with { IsRunning = one.Restart != "no" } : one)]);
+
+    /// <summary>Before 29, Docker may try a sidecar before its container and give up, also on a bridge.</summary>
+    private IEnumerable<Line> StartSidecars(World after) => after.Running
+        .Where(one => one.Host == Host && one.HasSidecar)
+        .Select(one => one.Docker($"start {one.Sidecar}"));
+
+    private Step RestartDocker(World world)
+    {
+        World after = AfterDockerStarts(world);
+        Line[] restart = [Line.Lab($"stop {Host} dockerd"), Line.Lab($"start {Host} dockerd")];
+        return Step(after, [.. restart, .. StartSidecars(after)]);
+    }
+
+    private Step BootAndPrune(World world)
+    {
+        World after = new([.. AfterDockerStarts(world).Containers.Where(one => one.IsRunning || one.Host != Host)]);
+        return Step(after, [
+            Line.Lab($"crash {Host}"),
+            Line.Lab($"boot {Host}"),
+            .. StartSidecars(after),
+            new(Host, "docker system prune -f --volumes"),
+            .. after.Networks.Where(network => !network.IsBridge).Select(network => network.Await(Host)),
+        ]);
+    }
+}

@@ -1,0 +1,31 @@
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+/// <param name="Upgraded">The hosts that start their containers under the last release, and are then upgraded.</param>
+internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] Incidents)
+{
+    public List<Step> Steps()
+    {
+        World first = new(Containers);
+        Line[] setUp =
+        [
+            .. Upgraded.SelectMany(host => SwitchProgram(host, "product/", "product/release/")),
+            .. first.Networks.SelectMany(network => network.Create()),
+            .. Containers.SelectMany(container => container.Run()),
+            .. Upgraded.SelectMany(host => SwitchProgram(host, "product/release/", "product/")),
+        ];
+        List<Step> steps = [new(Upgraded.Length == 0 ? "Start" : "StartAndUpgrade", first, setUp)];
+        foreach (Incident incident in Incidents)
+        {
+            steps.AddRange(incident.StepsIn(steps[^1].After));
+        }
+
+        return steps;
+    }
+
+    private static Line[] SwitchProgram(int host, string from, string to) =>
+    [
+        Line.Lab($"stop {host} meshnet"),
+        new(host, $"sed -i s,{from},{to}, /run/lab/bin/meshnet"),
+        Line.Lab($"start {host} meshnet"),
+    ];
+}

@@ -1,0 +1,97 @@
+using MeshNet.Lab.Tests.Compatibility;
+
+namespace MeshNet.Lab.Tests.WholeHosts;
+
+/// <summary>Plays plans on one lab, which is made anew only if a failure has spoilt it.</summary>
+public sealed class PlanRunner : IAsyncLifetime
+{
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(10);
+    private static readonly Line s_prepare =
+        new(null, $"tests/Lab/WholeHosts/prepare {Release.Last.Commit}{(IsOnLastRelease ? " all" : "")}");
+
+    private readonly DockerLab _lab = DockerLab.Another(Topology.Hosts.Length, Topology.LabOptions);
+    private bool _isClean;
+
+    internal string[] SetUp =>
+    [
+        $"lab/up {_lab.Hosts.Count} {string.Join(' ', Topology.LabOptions)} "
+            + $"--engine {Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "newest"}",
+        $"{s_prepare}",
+    ];
+
+    private static bool IsOnLastRelease => Environment.GetEnvironmentVariable("MESHNET_TESTS_LAST_RELEASE") == "yes";
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _lab.DisposeAsync();
+
+    /// <returns>Null if the hosts agreed with the model after every step.</returns>
+    internal async Task<Failure?> Play(Plan plan)
+    {
+        if (!_isClean)
+        {
+            await _lab.InitializeAsync();
+            _ = (await Run(s_prepare)).Output;
+        }
+
+        _isClean = false;
+        Failure? failure = await PlaySteps(plan);
+        _lab.IsSpoilt = failure?.Findings[0].SpoilsLab == true;
+        if (!_lab.IsSpoilt)
+        {
+            await Clear();
+            _isClean = true;
+        }
+
+        return failure;
+    }
+
+    private async Task<Failure?> PlaySteps(Plan plan)
+    {
+        List<Step> played = [];
+        foreach (Step step in plan.Steps())
+        {
+            played.Add(step);
+            if (await Play(step) is { Length: > 0 } findings)
+            {
+                return new(plan, [.. played], findings);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<Finding[]> Play(Step step)
+    {
+        foreach (Line line in step.Lines)
+        {
+            CommandResult result = await Run(line);
+            if (result.Ok == line.MustFail)
+            {
+                string detail = $"ended with {result.ExitCode}: {result.Stderr}";
+                return [new($"{line}", detail, line.Text.Split(' ')) { SpoilsLab = true }];
+            }
+        }
+
+        return await new AnswerOracle(_lab, step.After).Check();
+    }
+
+    private Task<CommandResult> Run(Line line) => line.Host is { } host
+        ? _lab.Hosts[host - 1].Exec("sh", "-c", line.Text)
+        : _lab.Shell(line.Text, s_timeout);
+
+    /// <summary>The next seed's UDP flows use the same ports, and must not find this seed's in conntrack.</summary>
+    private async Task Clear()
+    {
+        await _lab.Clear();
+        foreach (LabHost host in _lab.Hosts)
+        {
+            await _lab.RemoveLocalNetworks(host, $"bridge{host.Number}");
+            foreach (string end in (string[])["--sport", "--dport"])
+            {
+                CommandResult result = await host.Exec("conntrack", "-D", "-p", "udp", end, $"{Topology.PeerPort}");
+                Assert.Contains("have been deleted", result.Stderr, StringComparison.Ordinal);
+            }
+        }
+    }
+}
