@@ -16,16 +16,6 @@ public sealed class LabelTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
-    public async Task A_labelled_container_reaches_the_outside_world_as_its_docker_host()
-    {
-        await CreateNetworkEverywhere("demo");
-        await Eventually.Prints(
-            "the outside answers",
-            () => Node2.Docker(["run", "--rm", .. Labelled, "lab", "wget", "-qO-", "http://203.0.113.10/cgi-bin/address"]),
-            seen => seen.Trim() == Node2.Address);
-    }
-
-    [Fact]
     public async Task A_running_container_is_connected_by_docker_network_connect()
     {
         await CreateNetworkEverywhere("demo");

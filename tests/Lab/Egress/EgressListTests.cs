@@ -175,6 +175,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         Assert.False((await Nat[Home].In("bound", "ping", "-c", "1", "-W", "1", Router)).Ok);
     }
 
+    /// <summary>dockerd keeps running: while it hangs, external names fail on its bridge too.</summary>
     [LongFact]
     public async Task A_networks_list_lets_names_resolve_if_the_daemon_restarts_without_dockers_api()
     {

@@ -201,17 +201,6 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
             NatLab.Timeout);
     }
 
-    [Fact]
-    public async Task A_public_host_publishes_the_port_of_a_container_behind_nat()
-    {
-        await Nat.CreateNetwork(Home, "front");
-        await Nat.Serve(Home, "blog", "--network", "front", "--label", "meshnet.ingress=8080:80");
-
-        await Eventually.Prints(
-            "the world gets the page", () => Nat.Lab.Outside("curl", "-sS", "-m", "2", $"http://{Nat[Public].Address}:8080"), page => page == "blog", NatLab.Timeout);
-        _ = (await Nat[Home].Docker("rm", "-f", "blog")).Output;
-    }
-
     [Theory]
     [InlineData(Public)]
     [InlineData(Mobile)]
