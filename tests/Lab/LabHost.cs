@@ -35,6 +35,9 @@ public sealed class LabHost(DockerLab lab, int number)
         [$"{EnginePath}/docker-compose", "/usr/libexec/docker/cli-plugins/docker-compose"],
         File.Exists) ?? "docker-compose";
 
+    /// <summary>A newer client in /usr/local/bin would refuse options that the packaged engine has.</summary>
+    private string ClientPath => $"{EnginePath}:/usr/bin:{Environment.GetEnvironmentVariable("PATH")}";
+
     /// <summary>Its / as this machine sees it.</summary>
     public string Root => $"/proc/{lab.InitOf(number)}/root";
 
@@ -43,7 +46,7 @@ public sealed class LabHost(DockerLab lab, int number)
 
     /// <summary>The same, for so long at most.</summary>
     public Task<CommandResult> Docker(TimeSpan timeout, string[] arguments) => lab.IsOn(number)
-        ? Command.Run("env", ["-u", "DOCKER_CONTEXT", $"PATH={EnginePath}:{Environment.GetEnvironmentVariable("PATH")}",
+        ? Command.Run("env", ["-u", "DOCKER_CONTEXT", $"PATH={ClientPath}",
             "docker", "--host", $"unix://{Root}/run/docker.sock", .. arguments], timeout)
         : lab.Script("docker", [$"{number}", .. arguments], timeout);
 
