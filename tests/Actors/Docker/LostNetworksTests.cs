@@ -98,6 +98,30 @@ public sealed class LostNetworksTests : EngineTestKit
     }
 
     [Fact]
+    public void A_disconnect_while_the_daemon_is_down_stands_despite_an_old_error()
+    {
+        Start();
+        StartEnds(running: false, JoinFailed, Front);
+        RestartDaemon(() => Become(running: false, JoinFailed, Front));
+        Advance(TimeSpan.FromMinutes(2));
+        Assert.Equal([Front], Networks);
+        Assert.Empty(Losses);
+    }
+
+    [Fact]
+    public void The_same_error_again_drops_a_network_if_the_daemon_ended_during_that_start()
+    {
+        Start();
+        StartEnds(running: false, JoinFailed, Front);
+        Engine.Hold("inspect c");
+        Do(() => Sys.EventStream.Publish(new ContainerConnecting("web")));
+        RestartDaemon(() => Become(running: false, JoinFailed, Front));
+        Do(() => Engine.Release("inspect c"));
+        Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal([Demo, Front], Networks);
+    }
+
+    [Fact]
     public void Earlier_engines_drop_nothing_so_nothing_is_restored()
     {
         Engine.Version = "28.5.2";

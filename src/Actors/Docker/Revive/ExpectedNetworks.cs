@@ -5,7 +5,7 @@ namespace MeshNet.Actors.Docker.Revive;
 /// CreateEndpoint. A user's disconnect of a stopped container looks the same, and neither sends an event, so a missing
 /// network counts as lost only if a start can explain it.
 /// </summary>
-internal sealed class ExpectedNetworks(ValueArray<ConfiguredNetwork> saved)
+internal sealed class ExpectedNetworks(SavedNetworks saved)
 {
     private const string NetworkingError = "failed to set up container networking";
 
@@ -13,12 +13,12 @@ internal sealed class ExpectedNetworks(ValueArray<ConfiguredNetwork> saved)
     private static readonly string[] s_earlyErrors =
         ["failed to create endpoint", "already in use", "no available IP", "networking: network "];
 
-    private string _seenError = "";
+    private string _seenError = saved.SettledError;
 
     public string Name { get; private set; } = "";
 
     /// <summary>Those that it has, and those that it has lost.</summary>
-    public ValueArray<ConfiguredNetwork> All { get; private set; } = saved;
+    public ValueArray<ConfiguredNetwork> All { get; private set; } = saved.Networks;
 
     public ValueArray<ConfiguredNetwork> Lost { get; private set; }
 
@@ -28,30 +28,8 @@ internal sealed class ExpectedNetworks(ValueArray<ConfiguredNetwork> saved)
     /// <summary>Those that it had before a start whose end has not been seen; null if there is no such start.</summary>
     public ConfiguredNetwork[]? AtRisk { get; set; }
 
-    public static ValueArray<ConfiguredNetwork> Decode(byte[] row)
-    {
-        WireReader reader = new(row);
-        List<ConfiguredNetwork> networks = [];
-        for (int left = reader.Count(bytesEach: 4); left > 0; left--)
-        {
-            ConfiguredNetwork network = new(reader.Text(), [.. reader.Texts()]);
-            networks.Add(network with { MacAddress = reader.Text(), IsIncomplete = reader.Boolean() });
-        }
-
-        return [.. networks];
-    }
-
-    public static void Encode(WireWriter writer, ValueArray<ConfiguredNetwork> networks)
-    {
-        writer.Varint((ulong)networks.Length);
-        foreach (ConfiguredNetwork network in networks)
-        {
-            writer.Text(network.Name);
-            writer.Texts(network.Options);
-            writer.Text(network.MacAddress);
-            writer.Boolean(network.IsIncomplete);
-        }
-    }
+    /// <summary>While a start or a loss is open, the next daemon must judge the error again.</summary>
+    public SavedNetworks ToSaved() => new(All, Lost.IsEmpty && AtRisk is null ? _seenError : "");
 
     public void Compare(StoredContainer container)
     {
@@ -73,8 +51,8 @@ internal sealed class ExpectedNetworks(ValueArray<ConfiguredNetwork> saved)
 }
 
 /// <summary>To the revival: the networks without which a container must not be started, by its id.</summary>
-internal sealed record RequiredNetworks(ImmutableSortedDictionary<string, ValueArray<ConfiguredNetwork>> ById)
+internal sealed record RequiredNetworks(ImmutableSortedDictionary<string, SavedNetworks> ById)
 {
-    public bool AreMissingIn(EngineContainerDetails container) => ById.GetValueOrDefault(container.Id)
-        .Any(network => container.Endpoints.All(endpoint => endpoint.NetworkName != network.Name));
+    public bool AreMissingIn(EngineContainerDetails container) => ById.GetValueOrDefault(container.Id, new([]))
+        .Networks.Any(network => container.Endpoints.All(endpoint => endpoint.NetworkName != network.Name));
 }

@@ -13,7 +13,7 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _revive;
-    private readonly ContainerRows<ValueArray<ConfiguredNetwork>> _saved;
+    private readonly ContainerRows<SavedNetworks> _saved;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly SortedDictionary<string, ExpectedNetworks> _expected = new(StringComparer.Ordinal);
@@ -32,7 +32,7 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
         _engine = engine;
         _processes = processes;
         _revive = revive;
-        _saved = new(store, Buckets.ContainerNetworks, ExpectedNetworks.Decode, ExpectedNetworks.Encode);
+        _saved = new(store, Buckets.ContainerNetworks, SavedNetworks.Decode, SavedNetworks.Encode);
         Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ => { _root = null; });
         Receive<EngineEvent>(OnEvent);
@@ -110,16 +110,16 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
     /// <summary>Checks a container that may have been started, and have failed, while no daemon ran.</summary>
     private void Adopt(EngineContainer row, EngineListing listing)
     {
-        bool isSaved = _saved.ById.TryGetValue(row.Id, out ValueArray<ConfiguredNetwork> networks);
-        if (!isSaved)
+        bool isSaved = _saved.ById.TryGetValue(row.Id, out SavedNetworks? saved);
+        if (saved is null)
         {
             // The network mode is all that Docker keeps of a dropped network.
             IEnumerable<EngineNetwork> first = listing.Ours.Where(one => row.NetworkMode == one.Name);
-            networks = [.. first.Select(one => new ConfiguredNetwork(one.Name, []) { IsIncomplete = true })];
+            saved = new([.. first.Select(one => new ConfiguredNetwork(one.Name, []) { IsIncomplete = true })]);
         }
 
         bool isSuspect = row.Running && (isSaved || row.References.IsEmpty);
-        _expected[row.Id] = new(networks) { AtRisk = isSuspect ? [.. networks] : null };
+        _expected[row.Id] = new(saved) { AtRisk = isSuspect ? [.. saved.Networks] : null };
         Compare(row.Id);
         _expected[row.Id].AtRisk = null;
     }
@@ -152,7 +152,7 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
 
         foreach (string id in containers.ById.Values.Where(one => _connecting.Remove(one.Name)).Select(one => one.Id))
         {
-            _expected.TryAdd(id, new(_saved.ById.GetValueOrDefault(id)));
+            _expected.TryAdd(id, new(_saved.ById.GetValueOrDefault(id, new([]))));
             if (Compare(id) is { Running: false } starting)
             {
                 _expected[id].AtRisk = [.. starting.Networks];
@@ -201,7 +201,7 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
                 ExpectedNetworks expected = _expected[id];
                 ValueArray<ConfiguredNetwork> before = expected.Restorable;
                 expected.Compare(container);
-                _saved.Put(id, expected.All);
+                _saved.Put(id, expected.ToSaved());
                 if (!expected.Restorable.IsEmpty)
                 {
                     // A connect that had no effect must not be repeated in a tight loop.
@@ -221,6 +221,11 @@ internal sealed class LostNetworksActor : WorkQueueActor, IBlocks
     private void Publish()
     {
         Array.ForEach([.. _expected.Keys.Except(_saved.ById.Keys)], id => _expected.Remove(id));
+        foreach ((string id, ExpectedNetworks expected) in _expected)
+        {
+            _saved.Put(id, expected.ToSaved());
+        }
+
         StartSteps();
         _revive.Tell(new RequiredNetworks(_saved.ById));
         _problems.Report(_expected.Values.SelectMany(one => one.Lost, (one, network) => ToProblem(one.Name, network)));
