@@ -37,7 +37,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
             if (hasSecondHops && !service.TakesSecondHops(member, view))
             {
                 string name = member.Endpoint.Name;
-                yield return IngressProblems.EdgesDiffer.Raise($"{name} {port}", (port, name, service.Name));
+                yield return IngressProblems.EdgesDiffer.Raise($"{name} {port}", (name, port, service.Name));
             }
         }
 

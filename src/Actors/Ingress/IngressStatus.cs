@@ -93,7 +93,7 @@ public static class IngressProblems
         Help = "Two services ask for the same ingress port, and only one of them gets it.",
     };
 
-    public static readonly ProblemType<(string port, string container, string service)> EdgesDiffer = new(
+    public static readonly ProblemType<(string container, string port, string service)> EdgesDiffer = new(
         "ingress-edges-differ",
         Severity.Warning,
         "container {container} gets no visitors at {port} while its edge sends them to another host, because a "

@@ -46,7 +46,8 @@ internal static class ProblemExamples
             + "meshnet.docker-api.socket sets another path",
         ["docker-unreachable"] = "docker: {}not reachable at {/var/run/docker.sock}: {}no Docker daemon listens there; {}"
             + "start Docker (systemctl start docker) or give the right path with --docker-socket",
-        ["docker-check-failed"] = "could not check for containers that Docker failed to restart{}: {}Docker did not answer {GET /containers/json} within {10} s: "
+        ["docker-check-failed"] = "Docker's state could not be reconciled with the mesh{}: {}"
+            + "Docker did not answer {GET /containers/json} within {10} s: "
             + "it may be waiting for a lock or for a network plugin; try again later",
         ["network-copy-removed"] = TwoNetworks + "{}: {}this host had no containers on its copy and now uses the other one",
         ["network-copy-in-use"] = TwoNetworks + "{}: it must be removed from Docker on this host, but is in use: {network demo has active endpoints}",
