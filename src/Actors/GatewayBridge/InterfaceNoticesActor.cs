@@ -18,6 +18,9 @@ public interface IInterfaceReader : IBlockingAdapter
 /// <summary>Reports what works on Docker's bridge, and fails because of how many interfaces a container has.</summary>
 public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 {
+    private const int EarlyPasses = 6;
+    private const int PassesBetweenReadings = 30;
+
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
     private readonly IEngine _engine;
@@ -98,7 +101,8 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 
     private Problem[] Examine(LocalContainer container)
     {
-        if (_known[container.Id].Details is not { } details)
+        Inspected known = _known[container.Id];
+        if (known.Details is not { } details)
         {
             return [];
         }
@@ -110,7 +114,9 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 
         try
         {
-            return [.. UnreachedPorts(container, details), .. ConfinedIpv6(container)];
+            Problem[] unreached = known.NeedsReading ? [.. UnreachedPorts(container, details)] : [];
+            _known[container.Id] = known with { Passes = known.Passes + 1, HasUnreachedPort = unreached.Length > 0 };
+            return [.. unreached, .. ConfinedIpv6(container)];
         }
         catch (IOException ended)
         {
@@ -136,5 +142,13 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
         where network is { Ipv6: not null, Internal: false } && _reader.LacksIpv6Route(container.ProcessId!.Value)
         select GatewayProblems.Ipv6Confined.Raise(network.Name, network.Name);
 
-    private sealed record Inspected(LocalContainer Container, EngineContainerDetails? Details, string? Error);
+    private sealed record Inspected(LocalContainer Container, EngineContainerDetails? Details, string? Error)
+    {
+        public int Passes { get; init; }
+
+        public bool HasUnreachedPort { get; init; }
+
+        /// <summary>To list one container's sockets, the kernel walks the connection table of the whole host.</summary>
+        public bool NeedsReading => HasUnreachedPort || Passes < EarlyPasses || Passes % PassesBetweenReadings == 0;
+    }
 }

@@ -43,7 +43,8 @@ public static class GatewayProblems
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "A server that binds its hostname, as Next.js does by default, listens only on `eth0`.",
+        Help = "A server that binds its hostname, as Next.js does by default, listens only on `eth0`. "
+            + "The daemon checks every 10 s in a container's first minute, and then every 5 minutes.",
     };
 
     public static readonly ProblemType<(string container, string network)> RandomPortUnlisted = new(
