@@ -44,6 +44,26 @@ public sealed class PublicHostsTests
     }
 
     [LongFact]
+    public async Task A_new_host_sends_nothing_but_to_the_other_host()
+    {
+        await using NatLab nat = new(2, "--public");
+        await nat.Lab.InitializeAsync();
+        _ = (await nat[1].Exec("nft", $$"""
+            add table ip sent; add set ip sent peers { type ipv4_addr; flags dynamic; };
+            add chain ip sent out { type filter hook output priority 0; };
+            add rule ip sent out ip saddr {{nat[1].Address}} oifname != lo add @peers { ip daddr }
+            """)).Output;
+
+        await Blank(nat, isRelease: false);
+        await Found(nat);
+        await nat.StartServers();
+        await nat.Talk(1, 2);
+
+        string peers = (await nat[1].Exec("nft", "list set ip sent peers")).Output;
+        Assert.True(peers.Contains($"elements = {{ {nat[2].Address} }}", StringComparison.Ordinal), peers);
+    }
+
+    [LongFact]
     public async Task A_mesh_of_the_second_release_stays_in_clear_until_one_command_has_tested_its_tunnels()
     {
         await using NatLab nat = new(2, "--public");

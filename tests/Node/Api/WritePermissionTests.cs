@@ -73,13 +73,15 @@ public sealed class WritePermissionTests
         Assert.Equal(["leave"], served.Control.Commands);
     }
 
-    [Fact]
-    public async Task With_a_certificate_all_goes_over_tls()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public async Task With_a_certificate_all_goes_over_tls(int daysLeft)
     {
         using TemporaryDirectory directory = new();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 certificate = new CertificateRequest("CN=node1", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-90), DateTimeOffset.UtcNow.AddDays(daysLeft));
         string certificateFile = Path.Combine(directory.Path, "one.pem");
         string keyFile = Path.Combine(directory.Path, "one.key");
         await File.WriteAllTextAsync(certificateFile, certificate.ExportCertificatePem());
