@@ -33,6 +33,18 @@ public sealed class FormerSubnetTests
         Assert.Equal(front, Up(0, "front").Actual);
     }
 
+    [Fact]
+    public void They_also_do_if_each_was_offered_the_others_before_their_names_were_known()
+    {
+        string front = Up(0, "front").Actual;
+        string back = Up(0, "back").Actual;
+        Down(0, "front");
+        Down(0, "back");
+        Bind(0, "back");
+        Bind(0, "front");
+        Assert.Equal((back, front), (Name(0, "back"), Name(0, "front")));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -76,16 +88,23 @@ public sealed class FormerSubnetTests
     }
 
     /// <summary>Creates a dual-stack network as Compose does.</summary>
-    private (string Shown, string Actual) Up(int host, string name)
+    private (string Shown, string Actual) Up(int host, string name) => (Bind(host, name), Name(host, name));
+
+    private string Bind(int host, string name)
     {
         PoolGranted pool = _cluster.Ask<PoolGranted>(host, new RequestPool("", "", None, V6: false));
         Ipv6Subnet ipv6 = _cluster.Ask<Ipv6PoolGranted>(host, new RequestPool("", "", None, V6: true)).Subnet;
         BindNetwork bind = new(name, pool.Subnet, pool.Gateway, Internal: false, None) { Ipv6 = $"{ipv6}" };
         _cluster.Ask<NetworkBound>(host, bind);
+        return $"{pool.Subnet} {ipv6}";
+    }
+
+    private string Name(int host, string name)
+    {
         NameNetwork named = new(name, name, None.Add("com.docker.compose.network", name), NetworkTraits.None);
         _cluster.Ask<NetworkBound>(host, named);
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        return ($"{pool.Subnet} {ipv6}", SubnetsOf(host, name));
+        return SubnetsOf(host, name);
     }
 
     private void Down(int host, string name)
