@@ -79,7 +79,8 @@ public static class IngressProblems
         "port {port} of the service {service} is for {host}, but the mesh has no such host or edge",
         Remedy.Inspect("meshnet node ls"))
     {
-        Help = "Correct the name after the `@` in the label `meshnet.ingress`, let that host join, or give a host that name with the setting `host-name`.",
+        Help = "Correct the name after the `@` in the label `meshnet.ingress`, let that host join, or give a host that name with the setting `host-name`. "
+            + "`meshnet edge ls` lists the edges.",
     };
 
     public static readonly ProblemType<(string port, string container, string service)> PortConflict = new(
@@ -162,8 +163,8 @@ public static class IngressProblems
         "ingress port {port} has {count} containers running, because container {container} keeps crashing",
         Remedy.Inspect("docker logs {container}"))
     {
-        Help = "Docker restarts the container, and it ends again within 10 s. The problem ends when the container "
-            + "stays up, or when you stop it.",
+        Help = "Correct what the container's log names, or stop the container. One counts as crashing if Docker "
+            + "restarts it, and it ends again within 10 s.",
     };
 
     internal static Problem Of(IngressFinding finding, string container) =>

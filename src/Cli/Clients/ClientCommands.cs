@@ -84,6 +84,10 @@ public static class ClientCommands
             error.WriteLine($"{added.Name} connects through edge {edge}: open UDP {added.Endpoint.Split(':')[^1]} in "
                 + $"the firewall of that server's provider.{lan}");
         }
+        else if (request.Endpoint.Length > 0 && request.Endpoint.IndexOfAny(['.', ':']) < 0)
+        {
+            error.WriteLine($"{request.Endpoint} is not an edge's name, so the device must find it in its own DNS.");
+        }
 
         if (request.TtlSeconds > 0 && !added.Dns.IsEmpty)
         {

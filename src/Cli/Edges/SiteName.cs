@@ -10,6 +10,12 @@ public static class SiteName
     /// <exception cref="CliException">The name leads to no edge, and is no host's.</exception>
     public static async Task<string> ToTargetAsync(DaemonClient daemon, string text, CancellationToken cancellation)
     {
+        // As in a label.
+        if (text.Split('@') is [string port, string place] && PortRange.Parse(port) is not null)
+        {
+            return $"{place}:{port}";
+        }
+
         bool isUrl = text.Contains("://", StringComparison.Ordinal);
         if (!Uri.TryCreate(isUrl ? text : $"site://{text}", UriKind.Absolute, out Uri? site)
             || (!isUrl && !site.Host.Contains('.', StringComparison.Ordinal)))

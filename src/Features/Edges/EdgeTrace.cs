@@ -33,7 +33,8 @@ internal sealed class EdgeTrace : IFeatureTrace
         services.Follow(view);
         IngressService service = services.All
             .FirstOrDefault(one => EdgePlan.PortsOf(edge, [one]).Any(ports => ports.Contains(port)))
-            ?? throw ControlException.NotFound($"no label opens {port} on edge {edge.Name}: see 'meshnet edge ls'");
+            ?? throw ControlException.NotFound(
+                $"no running container's label opens {port} on edge {edge.Name}: see 'meshnet ingress ls'");
         TraceEnd own = IngressTrace.EndAt(view, view.Self);
         TraceEnd start = from == TraceTarget.ThisHost ? own : TracePair.Show(view, TraceSearch.FindOne(view, from));
         IEnumerable<NodeId> hosts = edge.Hosts.Select(host => host.Id).Where(view.Nodes.ContainsKey);
@@ -70,7 +71,9 @@ internal sealed class EdgeTrace : IFeatureTrace
         (TraceConnection? attempt, string silence) =
             await ConnectionCheck.AskAsync(hosts, ends.From, ends.From, server, ends.Port).ConfigureAwait(false);
         ConnectionCheck check = ConnectionCheck.Of(ends.From, server, ends.Port!, attempt, silence);
-        steps.Add(check.Step);
+        Problem closed = EdgeProblems.Closed(edge.Name, $"{port}");
+        bool isClosed = check.Step.Fault is not null && await IsClosedAsync(hosts, edge, port).ConfigureAwait(false);
+        steps.Add(isClosed ? TraceStep.Of(edge.Name, check.Step.Matter, "", closed) : check.Step);
         steps[0] = check.Step.Fault is null ? steps[0] : first;
         if (!check.HasConnected)
         {
@@ -99,6 +102,14 @@ internal sealed class EdgeTrace : IFeatureTrace
         { State: "unlisted" } => EdgeProblems.FileOutdated.Raise(edge.Name, (edge.Name, $"lacks {edge.Node}")),
         _ => EdgeProblems.Unreachable.Raise(edge.Name, (edge.Name, $"nothing comes from {tunnel.Address}")),
     };
+
+    /// <summary>A probe ends before the container, so it tells a closed port from a server that is silent.</summary>
+    private static async Task<bool> IsClosedAsync(ITraceHosts hosts, TraceEnd edge, PortRange port)
+    {
+        string route = hosts.IsPrivileged ? "edge-tests" : "edges";
+        (EdgeRow? row, _) = await AskAsync(hosts, edge, route, edge.Name).ConfigureAwait(false);
+        return row?.ClosedPorts.Any(closed => PortRange.Parse(closed)?.Contains(port) == true) == true;
+    }
 
     private static async Task<TraceStep> CheckPortAsync(ITraceHosts hosts, TraceEnd edge, PortRange port)
     {

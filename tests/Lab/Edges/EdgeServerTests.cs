@@ -105,6 +105,7 @@ public sealed class EdgeServerTests(EdgeSites sites) : EdgeTest(sites)
         _ = (await Nat.Lab.Router("nft", $"{Provider} ip saddr != {Outside} tcp dport 443 drop")).Output;
         await Says(host, "doctor", "edge-port-closed");
         await Says(host, "status", "provider's firewall");
+        await Says(host, "trace 443@cloud", "provider's firewall");
         await Serves(443, "site");
         await Says(host, "doctor", "reached from outside at 443/tcp");
         await Says(Home.First(other => other != host), "doctor", "reached from outside at 443/tcp");
