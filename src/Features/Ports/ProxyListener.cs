@@ -129,6 +129,12 @@ internal sealed class ProxyListener : IDisposable
         {
             Socket socket = host.CreateSocket(AddressFamily.InterNetworkV6, type);
             socket.DualMode = takesIpv4;
+            if (type == SocketType.Dgram)
+            {
+                // .NET does not ask for a datagram's destination by itself if the socket is bound to an IPv4 address.
+                socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.PacketInformation, true);
+            }
+
             return socket;
         }
         catch (SystemCallException)

@@ -25,6 +25,27 @@ public sealed class DatagramRelayTests : IDisposable
     [PrivilegedFact]
     public Task A_target_without_a_route_uses_up_no_connection_slots() => RelaysAfter(3000, new(IPAddress.Parse("192.0.2.1"), ServerPort, 1, IsHere: false));
 
+    [PrivilegedFact]
+    public async Task A_port_at_an_ipv4_address_relays_in_both_directions()
+    {
+        using Socket server = Bound(ServerPort);
+        IngressRoute route = new("udp", Port, [new(IPAddress.Loopback, ServerPort, 1, IsHere: true)]);
+        IPAddress second = IPAddress.Parse("127.0.0.2");
+        foreach ((int index, IPAddress? address) in new[] { null, IPAddress.Any, second }.Index())
+        {
+            ushort port = (ushort)(Port + index);
+            using ProxyListener proxy = ProxyListener.Open(_host.Namespace, route with { Port = port }, port, address);
+            using Socket client = Bound(0);
+            client.Connect(second, port);
+            client.Send([1]);
+
+            SocketReceiveFromResult request =
+                await server.ReceiveFromAsync(new byte[4], new IPEndPoint(IPAddress.Any, 0)).WaitAsync(Timeout);
+            server.SendTo([2, 2], request.RemoteEndPoint);
+            Assert.Equal(2, await client.ReceiveAsync(new byte[4]).WaitAsync(Timeout));
+        }
+    }
+
     private async Task RelaysAfter(int datagrams, IngressTarget broken)
     {
         const int Burst = 50;
