@@ -33,6 +33,9 @@ internal sealed class BlockRunner(DockerLab lab)
 
         """;
 
+    /// <summary>The standard output of the commands so far.</summary>
+    public string Printed { get; private set; } = "";
+
     public async Task Run(Block block)
     {
         string text = block.Text.Contains(AnyToken, StringComparison.Ordinal)
@@ -51,7 +54,7 @@ internal sealed class BlockRunner(DockerLab lab)
         }
     }
 
-    private static Task Run(Block block, LabHost host, string text) => block.Language switch
+    private Task Run(Block block, LabHost host, string text) => block.Language switch
     {
         "sh" => Succeeds(block, () => Shell(host, text)),
         "console" => Prints(block, host, text),
@@ -60,10 +63,10 @@ internal sealed class BlockRunner(DockerLab lab)
         _ => throw new InvalidOperationException($"{block.Place}: nobody knows how to run '{block.Language}' (see DocsTests)"),
     };
 
-    private static Task Succeeds(Block block, Func<Task<CommandResult>> command) => Becomes(block, command, result => result.Ok);
+    private Task Succeeds(Block block, Func<Task<CommandResult>> command) => Becomes(block, command, result => result.Ok);
 
     /// <summary>Each command behind a prompt, with what is shown below it.</summary>
-    private static async Task Prints(Block block, LabHost host, string text)
+    private async Task Prints(Block block, LabHost host, string text)
     {
         foreach (string part in $"\n{text.Replace("\\\n", "", StringComparison.Ordinal)}".Split($"\n{Prompt}").Skip(1))
         {
@@ -81,12 +84,14 @@ internal sealed class BlockRunner(DockerLab lab)
     private static async Task<CommandResult> Shell(LabHost host, string script, string input = "") =>
         await host.Exec(Command.DefaultTimeout, ["sh", "-ec", Prelude + script], input) with { Command = script };
 
-    private static async Task Becomes(Block block, Func<Task<CommandResult>> command, Func<CommandResult, bool> isAsShown)
+    private async Task Becomes(Block block, Func<Task<CommandResult>> command, Func<CommandResult, bool> isAsShown)
     {
         TimeSpan within = block.Marks.TryGetValue("within", out string? seconds)
             ? TimeSpan.FromSeconds(int.Parse(seconds.TrimEnd('s'), CultureInfo.InvariantCulture))
             : TimeSpan.Zero;
-        await Eventually.Becomes($"{block.Place} is as the document says", command, isAsShown, within);
+        (CommandResult result, _) =
+            await Eventually.Becomes($"{block.Place} is as the document says", command, isAsShown, within);
+        Printed += result.Stdout;
     }
 
     private IEnumerable<LabHost> HostsOf(Block block) => block.Marks.GetValueOrDefault("host", "1") switch

@@ -20,12 +20,34 @@ public sealed class DocsLab : IAsyncLifetime
 
     public Task DisposeAsync() => Lab.DisposeAsync();
 
+    public static Task HasNoProblem(LabHost host) => Eventually.Becomes(
+        $"{host.Name} has no problem",
+        () => host.MeshNet("status", "--check"),
+        status => status.Ok,
+        TimeSpan.FromSeconds(30));
+
+    /// <summary>Runs a test on a lab of its own.</summary>
+    public static async Task On(DockerLab lab, Func<DocsLab, Task> test)
+    {
+        DocsLab docs = new(lab);
+        try
+        {
+            await docs.InitializeAsync();
+            await test(docs);
+        }
+        finally
+        {
+            await docs.DisposeAsync();
+        }
+    }
+
     /// <param name="document">Its path in the repository.</param>
     public static Block[] BlocksOf(string document) => [.. Block.Read(document, File.ReadAllLines(Path.Combine(DockerLab.RepositoryRoot(), document)))];
 
     /// <summary>Does what a document says, block by block.</summary>
     /// <param name="document">Its path in the repository.</param>
-    public async Task Follow(string document)
+    /// <returns>What its commands have printed.</returns>
+    public async Task<string> Follow(string document)
     {
         Block[] blocks = [.. BlocksOf(document).Where(block => block.Runs)];
         Assert.NotEmpty(blocks);
@@ -46,6 +68,8 @@ public sealed class DocsLab : IAsyncLifetime
         {
             await runner.Run(block);
         }
+
+        return runner.Printed;
     }
 
     /// <summary>Leaves nothing of the document before, and all hosts in one mesh, or in none. A healthy mesh is kept, because a reset is slow.</summary>

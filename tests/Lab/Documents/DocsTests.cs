@@ -36,6 +36,7 @@ public sealed class DocsTests(DocsLab lab) : IClassFixture<DocsLab>
             .Select(path => Path.GetRelativePath(Root, path))
             .Except(DiscoveryGuideTests.Guides)
             .Except(SetUpGuideTests.Guides)
+            .Except([HomeTutorialTests.Page, TwoSitesRecipeTests.Page])
             .Where(path => DocsLab.BlocksOf(path).Any(block => block.Runs))
             .Order(StringComparer.Ordinal),
     ];
