@@ -31,6 +31,10 @@ if [ -e /usr/lib/meshnet/uninstall.sh ]; then
   echo "meshnet was installed from its archive: run /usr/lib/meshnet/uninstall.sh first, which keeps settings and networks" >&2
   exit 1
 fi
+if grep -qs '^# Written by install.sh --prefix' /etc/systemd/system/meshnet.service; then
+  echo "meshnet was installed from its archive with --prefix: run lib/meshnet/uninstall.sh in that directory first" >&2
+  exit 1
+fi
 
 %post
 if [ -d /run/systemd/system ]; then

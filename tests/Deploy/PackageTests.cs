@@ -161,6 +161,29 @@ public sealed partial class PackageTests(BuiltPackages packages)
         Assert.Empty(system.Changes);
     }
 
+    [PrivilegedFact]
+    public async Task A_prefix_that_is_unsafe_or_clashes_with_another_installation_is_refused()
+    {
+        using ThrowawaySystem system = new();
+        (await Run("install --prefix")).Complains("needs a directory");
+        (await Run("install --prefix '/opt/my apps'")).Complains("may contain only");
+        (await Run("install --prefix /tmp")).Complains("other users could replace");
+        Assert.Empty(system.Changes);
+        (await Run("mkdir /var/lib/meshnet; install --prefix /opt/one"))
+            .Complains("move that directory to /opt/one/var/lib");
+
+        _ = (await Run("rmdir /var/lib/meshnet; install --prefix /opt/one")).Output;
+
+        (await Run("install --prefix /opt/two")).Complains("installed in /opt/one");
+        (await Run($"dpkg --no-triggers --install /packages/{Deb}")).Complains("with --prefix");
+        _ = (await Run("/opt/one/lib/meshnet/uninstall.sh; /tmp/meshnet-*/uninstall.sh --purge")).Output;
+        Assert.DoesNotContain(system.Changes, path => path.Contains("meshnet", StringComparison.Ordinal));
+
+        Task<CommandResult> Run(string script) => system.Run(
+            Directory,
+            $$"""tar -C /tmp -xf /packages/{{Archive}}; install() { /tmp/meshnet-*/install.sh "$@"; }; {{script}}""");
+    }
+
     private async Task IsPurgedWithoutSettingsAndLibnftables(string install, string purge)
     {
         using ThrowawaySystem system = new();

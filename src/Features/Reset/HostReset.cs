@@ -42,7 +42,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumer
         }
     }
 
-    /// <summary>A mount point is emptied but kept: the mount belongs to the operator.</summary>
+    /// <summary>A mount point or a link is emptied but kept: the operator wants the state on that disk.</summary>
     private void RemoveDirectory(string path)
     {
         foreach (string directory in Directory.GetDirectories(path))
@@ -56,14 +56,15 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumer
             File.Delete(file);
         }
 
-        if (!MountPoints.Contains(path))
+        bool isLink = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path)).LinkTarget is not null;
+        if (!isLink && !MountPoints.Contains(path))
         {
             Directory.Delete(path);
             _removed.Add($"removed {path}");
         }
         else if (!wasEmpty)
         {
-            _removed.Add($"emptied {path}, which is a mount point");
+            _removed.Add($"emptied {path}, which is a {(isLink ? "link" : "mount point")}");
         }
     }
 
