@@ -42,30 +42,48 @@ internal static class JoinContacts
     }
 
     /// <summary>A join on a member: it calls those addresses now, and again whenever it is cut off.</summary>
-    public static async Task<string> AlsoTryAsync(
-        MeshPresence presence, JoinCommand command, ILoggingAdapter log, CancellationToken cancellation)
+    /// <returns>Null if this host has learnt meanwhile that it was removed, so that it can join anew.</returns>
+    public static async Task<string?> AlsoTryAsync(
+        DaemonContext context, MeshPresence presence, JoinCommand command, CancellationToken cancellation)
     {
         RunningMesh mesh = presence.Mesh();
         ImmutableArray<SeedName> names = Parse(command.Address);
-        bool isNew = Remember(presence, command.Address, log);
+        bool isNew = Remember(presence, command.Address, context.System.Log);
         mesh.NameLookups.Tell(new AlsoTry(names), ActorRefs.NoSender);
 
-        // The addresses are called all the same, because a leave needs another host to finish.
+        MembershipCheck check = new(context, presence);
+        bool isCall = command.Token.Length == 0 && !names.IsEmpty;
+        Member[] ignoring = await check.FindIgnoringAsync(mayRecover: isCall, cancellation).ConfigureAwait(false);
         HostStanding standing = await presence.StandingAsync(cancellation).ConfigureAwait(false);
+        if (standing.IsOut)
+        {
+            return null;
+        }
+
+        // The addresses are called all the same, because a leave needs another host to finish.
         if (standing.Phase == HostPhase.Leaving)
         {
             throw ControlException.Conflict($"{standing.Problem}, then join", RefusalCode.NotReady);
         }
 
-        string called = Printable.List([.. names.Select(name => name.Text)]);
-        if (command.Token.Length == 0 && !names.IsEmpty)
-        {
-            return $"calling {called} for a minute: 'meshnet node ls' shows a host there once it answers or has joined";
-        }
-
         if (standing.Problem is { } problem)
         {
             throw ControlException.Conflict($"{problem}", RefusalCode.NotReady);
+        }
+
+        if (ignoring.Length > 0)
+        {
+            string hosts = Printable.List([.. ignoring.Select(member => member.Name)]);
+            throw ControlException.Conflict(
+                $"this host has joined before, but gets no answer from {hosts}, although the gossip port is open "
+                    + "there: it may have been removed or shut out. Run 'meshnet status' here and there",
+                RefusalCode.NotReady);
+        }
+
+        string called = Printable.List([.. names.Select(name => name.Text)]);
+        if (isCall)
+        {
+            return $"calling {called} for a minute: 'meshnet node ls' shows a host there once it answers or has joined";
         }
 
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";

@@ -109,7 +109,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
         {
-            return await JoinContacts.AlsoTryAsync(_presence, command, _context.System.Log, interrupted).ConfigureAwait(false);
+            return await JoinContacts.AlsoTryAsync(_context, _presence, command, interrupted).ConfigureAwait(false)
+                ?? await JoinNowAsync(command, interrupted).ConfigureAwait(false);
         }
 
         JoinContacts.Remember(_presence, command.Address, _context.System.Log);

@@ -1,8 +1,10 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
+using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 
@@ -23,6 +25,47 @@ public sealed class RepeatedJoinTests : DaemonTest
 
         Assert.Single(_world.Node.Asked.OfType<JoinCluster>());
         Assert.Empty(_world.Node.Asked.OfType<RemoveNodes>());
+    }
+
+    [Theory]
+    [InlineData(true, true, KeyProgress.Switched)]
+    [InlineData(false, false, KeyProgress.Switched)]
+    [InlineData(true, false, KeyProgress.LeftOut)]
+    public async Task A_member_has_already_joined_if_the_other_host_answers_is_off_or_is_itself_shut_out(
+        bool isUp, bool answers, KeyProgress progress)
+    {
+        await using NodeDaemon daemon = await JoinedBeside(isUp, answers, progress);
+
+        Assert.StartsWith("already joined", await daemon.JoinAsync(Join, default), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_that_the_other_host_ignores_fails_and_gives_the_reason_as_soon_as_it_has_one()
+    {
+        await using NodeDaemon daemon = await JoinedBeside(isUp: true, answers: false, KeyProgress.Switched);
+        await Fails(daemon.JoinAsync(Join, default), "gets no answer from other");
+
+        HostStanding shutOut = new(HostPhase.ShutOut, KeyProblems.LeftOut.Raise("", ("3", "0badcafe")));
+        int before = Probes();
+        _world.Node.Answers[typeof(GetGossipStatus)] =
+            () => Leaving with { Standing = Probes() > before ? shutOut : HostStanding.Member };
+
+        await Fails(daemon.JoinAsync(Join, default), "--replace 0badcafe");
+        Assert.Equal(before + 1, Probes());
+        await Fails(daemon.JoinAsync(Join with { Token = "" }, default), "--replace 0badcafe");
+    }
+
+    [Fact]
+    public async Task A_member_that_learns_of_its_removal_during_the_command_joins_anew()
+    {
+        await using NodeDaemon daemon = await JoinedBeside(isUp: true, answers: false, KeyProgress.Switched);
+        _world.Node.Answers[typeof(GetGossipStatus)] = () =>
+        {
+            bool isRemoved = Probes() > 0 && _world.Node.Asked.OfType<JoinCluster>().Count() == 1;
+            return Leaving with { Standing = new(isRemoved ? HostPhase.Removed : HostPhase.Member) };
+        };
+
+        Assert.StartsWith("joined", await daemon.JoinAsync(Join, default), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,5 +122,21 @@ public sealed class RepeatedJoinTests : DaemonTest
         Assert.Equal(status, (await Fails(daemon.JoinAsync(Join with { Address = hosts }, default), says)).Status);
 
         await _world.AssertNothingIsLeftAsync(daemon);
+    }
+
+    private int Probes() => _world.Node.Asked.OfType<TestPorts>().Count();
+
+    private async Task<NodeDaemon> JoinedBeside(bool isUp, bool answers, KeyProgress progress)
+    {
+        NodeDaemon daemon = _world.Start();
+        await daemon.JoinAsync(Join, default);
+        Member other = new(new(2), "other", IPEndPoint.Parse("192.0.2.30:7947"), new(1, 0), 1, MemberStatus.Alive);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(other);
+        _world.Node.Answers[typeof(GetKeyReport)] =
+            () => new KeyReport(new(0, 5), "", TimeSpan.Zero, null, [new(other.Id, other.Name, true, progress)]);
+        _world.Node.Answers[typeof(TestPorts)] =
+            () => new PortReports([new(other.Id, answers, answers, null, false, null, null)]);
+        _world.Adapters.Answering.AddRange(isUp ? [other.Address] : []);
+        return daemon;
     }
 }
