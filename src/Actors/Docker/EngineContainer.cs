@@ -105,6 +105,9 @@ public sealed record EngineContainerDetails(
     /// <summary>It has the capability <c>NET_ADMIN</c>, or is privileged.</summary>
     public bool IsNetAdmin { get; init; }
 
+    /// <summary>The paths inside it at which a volume or a bind mount is writable.</summary>
+    public ImmutableArray<string> WritableMounts { get; init; } = [];
+
     /// <summary>What <c>--dns</c> asked for.</summary>
     public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }

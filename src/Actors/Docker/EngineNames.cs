@@ -36,6 +36,9 @@ public static class EngineNames
     /// <summary>The label for ports that every host forwards to a container: see <see cref="Protocol.Ingress.IngressLabel"/>.</summary>
     public const string IngressLabel = "meshnet.ingress";
 
+    /// <summary>The label that says that a Compose service is meant to have its own data on each host.</summary>
+    public const string SeparateDataLabel = "meshnet.separate-data";
+
     /// <summary>The label that asks for a MAC address.</summary>
     public const string MacLabel = "meshnet.mac";
 

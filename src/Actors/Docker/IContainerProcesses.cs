@@ -56,6 +56,11 @@ public interface IContainerProcesses
 
     /// <summary>Whether a process exists. A container's is gone before the engine reports its exit.</summary>
     bool IsRunning(int process);
+
+    /// <summary>
+    /// Whether a process has a directory of this host's disks mounted at one of these paths. False if it has exited.
+    /// </summary>
+    bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints);
 }
 
 /// <summary>A container's own line in its hosts file.</summary>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MeshNet.Linux.Host;
 
 namespace MeshNet.Docker.Engine;
 
@@ -70,6 +71,15 @@ public sealed partial class CgroupProcesses
     }
 
     public bool IsRunning(int process) => NetworkOf(process.ToString(CultureInfo.InvariantCulture)).Length != 0;
+
+    /// <summary>Reads the type from mountinfo first, because any call on an unreachable NFS mount would hang.</summary>
+    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints)
+    {
+        string directory = Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture));
+        return MountPoints.OnDisks(Lines(Path.Combine(directory, "mountinfo")))
+            .Intersect(mountPoints.Select(Path.TrimEndingDirectorySeparator))
+            .Any(path => Directory.Exists($"{directory}/root{path}"));
+    }
 
     /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>
     public bool HasExecuted(int process) =>

@@ -55,6 +55,9 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public bool IsRunning(int process) => processes.IsRunning(process);
 
+    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) =>
+        processes.HasLocalDirectory(process, mountPoints);
+
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
     {
         int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);

@@ -35,6 +35,7 @@ public static class DockerFeature
             [
                 ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
                 ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
+                ContainerProblems.DataSplit,
             ]))
     {
         Question = new("the Docker watcher", parts => parts.Of<DockerActor>(), new GetDockerStatus()),

@@ -6,6 +6,12 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// <summary>A host adds this label for a container with IPv6 turned off, which then has no AAAA record.</summary>
     public const string Ipv6Off = "meshnet.ipv6-off";
 
+    /// <summary>
+    /// A host adds this label, with the value <c>PROJECT/SERVICE</c>, for a Compose container that can write to a
+    /// volume on that host's disk.
+    /// </summary>
+    public const string LocalData = "meshnet.local-data";
+
     private readonly byte[]? _encoded;
 
     private ContainerLabels(byte[] encoded) => _encoded = encoded;
@@ -26,6 +32,8 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
 
     public ImmutableSortedDictionary<string, string> Decode() =>
         _encoded is null ? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal) : new WireReader(_encoded).Map();
+
+    public ContainerLabels With(string key, string value) => Of(Decode().SetItem(key, value));
 
     /// <summary>Decodes nothing, as DNS asks this of every replica.</summary>
     public bool Has(string asciiKey)

@@ -20,6 +20,27 @@ public static class EndpointNames
                 + $", on host {context.Table.NameOf(holder.Owner)}{(holder.Name == name ? "" : ": names are case-insensitive")}"
             : null;
 
+    /// <summary>The <see cref="Refusal"/> of a container's name, with its remedy.</summary>
+    internal static string? ContainerRefusal(
+        MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind)
+    {
+        if (Refusal(context, network, self, name, kind) is not { } refusal)
+        {
+            return null;
+        }
+
+        EndpointView holder = Rivals(context, network, self, name, kind).First(other => !Yields(context, other));
+        if (holder.Owner == context.Self || !holder.IsContainer)
+        {
+            return $"{refusal}. Choose another name";
+        }
+
+        string remedy = kind == EndpointKind.Replica
+            ? "rename the container on that host, or remove its container_name in Compose"
+            : "choose another one, or remove container_name from the Compose service on both hosts";
+        return $"{refusal}. A name that you set must be unique across hosts: {remedy}";
+    }
+
     /// <summary>The stamp with which an endpoint takes a name over; null unless all its rivals for that name yield.</summary>
     internal static ulong? TakeoverStamp(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
         Rivals(context, network, self, name, kind) is [_, ..] others && others.All(other => Yields(context, other))

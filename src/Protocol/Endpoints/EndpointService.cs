@@ -78,7 +78,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             // It took its name at CreateEndpoint.
             Confirm(request, endpoint);
         }
-        else if (EndpointNames.Refusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
+        else if (EndpointNames.ContainerRefusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);
         }
@@ -225,7 +225,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
 
         EndpointKind kind = asked.IsJob ? EndpointKind.Job : KindOf(network.Id, asked.IsNameGenerated);
-        if ((EndpointNames.Refusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
+        if ((EndpointNames.ContainerRefusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);
             return;

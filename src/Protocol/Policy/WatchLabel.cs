@@ -9,13 +9,7 @@ public static class WatchLabel
     public const string Name = "meshnet.watch";
 
     /// <returns>Null if the value is invalid.</returns>
-    public static bool? Read(ImmutableSortedDictionary<string, string> labels) =>
-        labels.GetValueOrDefault(Name, "false").Trim().Trim('"', '\'').ToLowerInvariant() switch
-        {
-            "true" or "yes" or "on" or "1" or "" => true,
-            "false" or "no" or "off" or "0" => false,
-            _ => null,
-        };
+    public static bool? Read(ImmutableSortedDictionary<string, string> labels) => SwitchLabel.Read(labels, Name);
 
     public static bool IsOn(EndpointView? endpoint) =>
         endpoint?.Record.Labels is { IsEmpty: false } labels && Read(labels.Decode()) == true;

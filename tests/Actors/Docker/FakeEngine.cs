@@ -83,6 +83,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public bool IsRunning(int process) => _running.Contains(process);
 
+    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) => mountPoints.Contains("/local");
+
     /// <summary>An event about something that happened a while ago, so no process changes.</summary>
     public void EmitLate(EngineEventKind kind, string networkId = "", string driver = "", string containerId = "", long time = 1)
     {

@@ -47,8 +47,44 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Compose(Node1, "up", "-d", "db")).Output;
         await Eventually.Prints("the second host knows db", () => Node2.In(name, "dig", "+short", "db"), text => text.Length > 0);
-        (await Compose(Node2, "up", "-d", "db")).Complains("endpoint with name shop-database-1 already exists in network shop_default, on host docker-node1");
+        (await Compose(Node2, "up", "-d", "db")).Complains(
+            "endpoint with name shop-database-1 already exists in network shop_default, on host docker-node1",
+            "remove container_name");
         (await Node3.Docker("run", "--rm", "--name", name, "--network", "shop_default", "lab", "true")).Complains($"endpoint with name {name} already exists");
+    }
+
+    [LongFact]
+    public async Task A_service_with_a_volume_on_each_host_has_a_notice_until_a_label_says_that_this_is_meant()
+    {
+        const string Volumes = """
+            version: "2.4"
+            x-idle: &idle {image: lab, command: sleep 100000, stop_signal: SIGKILL}
+            services:
+              named: {<<: *idle, volumes: ["data:/data"], labels: {meshnet.separate-data: "MEANT"}}
+              bound: {<<: *idle, volumes: ["/var/lib/docker/bound:/my data/"], labels: {meshnet.separate-data: "MEANT"}}
+              stateless: {<<: *idle, volumes: ["data:/data:ro", "/var/lib/docker/file:/file", "/tmp:/memory"]}
+            volumes: {data: {}}
+            networks: {default: {driver: meshnet, ipam: {driver: meshnet}}}
+            """;
+        await Up(Node1, meant: "false");
+        await Up(Node2, meant: "false");
+
+        (string status, _) = await Eventually.Becomes(
+            "a third host names both services", Node3.Status, text => text.Split("[compose-data-split]").Length == 3);
+        Assert.Contains("shop/named has a separate volume on each of docker-node1, docker-node2", status);
+        Assert.Contains("shop/bound has", status);
+
+        await Up(Node2, meant: "true");
+
+        await Eventually.Becomes("the notices end", Node3.Status, text => !text.Contains("compose-data-split"));
+        Assert.DoesNotContain("problem:", await Node2.Status(), StringComparison.Ordinal);
+
+        async Task Up(LabHost host, string meant)
+        {
+            _ = (await host.Exec("touch", "/var/lib/docker/file")).Output;
+            string[] command = [Node1.Compose, "-p", "shop", "-f", "-", "up", "-d"];
+            _ = (await host.Exec(Command.DefaultTimeout, command, input: Volumes.Replace("MEANT", meant))).Output;
+        }
     }
 
     [Fact]

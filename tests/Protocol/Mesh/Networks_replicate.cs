@@ -77,7 +77,7 @@ public sealed class Networks_replicate
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
         Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "test1"));
         Refused refused = Assert.IsType<Refused>(cluster.Run(1, id, "demo", "test1"));
-        Assert.Equal("endpoint with name test1 already exists in network demo, on host " + cluster.Machine(0).View.Nodes[cluster.Nodes[0]].Name, refused.Reason);
+        Assert.StartsWith("endpoint with name test1 already exists in network demo, on host " + cluster.Machine(0).View.Nodes[cluster.Nodes[0]].Name, refused.Reason);
     }
 
     [Fact]

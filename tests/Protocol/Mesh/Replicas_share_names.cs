@@ -24,16 +24,19 @@ public sealed class Replicas_share_names
     }
 
     [Theory]
-    [InlineData(false, true, 1)]
-    [InlineData(true, false, 1)]
-    [InlineData(true, true, 0)]
-    public void A_typed_name_is_unique_in_the_mesh_and_a_generated_one_on_its_host(bool isFirstGenerated, bool isSecondGenerated, int secondHost)
+    [InlineData(false, true, 1, "rename the container on that host")]
+    [InlineData(true, false, 1, "remove container_name from the Compose service")]
+    [InlineData(true, true, 0, "Choose another name")]
+    public void A_typed_name_is_unique_in_the_mesh_and_a_generated_one_on_its_host(
+        bool isFirstGenerated, bool isSecondGenerated, int secondHost, string remedy)
     {
         MakeNetwork();
         Assert.IsType<EndpointBound>(Start(0, Name, isFirstGenerated));
 
         string holder = _cluster.Machine(0).View.Nodes[_cluster.Nodes[0]].Name;
-        Assert.EndsWith($"already exists in network demo, on host {holder}", Assert.IsType<Refused>(Start(secondHost, Name, isSecondGenerated)).Reason, StringComparison.Ordinal);
+        string reason = Assert.IsType<Refused>(Start(secondHost, Name, isSecondGenerated)).Reason;
+        Assert.Contains($"already exists in network demo, on host {holder}. ", reason, StringComparison.Ordinal);
+        Assert.Contains(remedy, reason, StringComparison.Ordinal);
     }
 
     [Fact]

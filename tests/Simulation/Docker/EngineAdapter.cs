@@ -93,6 +93,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public bool IsRunning(int process) => engine.Containers.Values.Any(container => container.ProcessId == process);
 
+    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) => false;
+
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.TryGetValue(containerId, out Container? container) ? container.ProcessId : 0);
 

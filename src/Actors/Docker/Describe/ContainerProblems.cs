@@ -49,6 +49,17 @@ public static class ContainerProblems
         Help = "Labels that match `docker-api.label-prefixes` are copied to every host, and shown to every container that mounts the mesh's Docker API.",
     };
 
+    public static readonly ProblemType<(string service, string hosts)> DataSplit = new(
+        "compose-data-split",
+        Severity.Notice,
+        "the Compose service {service} has a separate volume on each of {hosts}, and clients may reach any of them",
+        Remedy.Steps("run it on one host only or, if this is meant, give it the label meshnet.separate-data=true"))
+    {
+        Help = "The service's name leads to all of its containers, so a database's writes would be split between the "
+            + "hosts. A writable volume or bind-mounted directory counts if it is on the host's own disk. If these are "
+            + "unrelated projects, give them different names.",
+    };
+
     public static readonly ProblemType<string> NotUpdated = new(
         "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", Remedy.Inspect("meshnet endpoint ls"))
     {

@@ -30,6 +30,7 @@ internal sealed class DescribeActor : WorkQueueActor
     private readonly StopDrain _drain;
     private readonly RuntimeCheck _runtimes = new(new(Context.System));
     private readonly LabelFindings _findings = new(new(Context.System));
+    private readonly SplitData _splitData = new(new(Context.System));
     private IDisposable? _signals;
 
     public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -90,6 +91,7 @@ internal sealed class DescribeActor : WorkQueueActor
         _signals?.Dispose();
         _runtimes.Clear();
         _findings.Clear();
+        _splitData.Clear();
     }
 
     private void OnEvent(EngineEvent happened)
@@ -174,6 +176,7 @@ internal sealed class DescribeActor : WorkQueueActor
     private void See(MeshView view)
     {
         _view = view;
+        _splitData.Follow(view);
         ImmutableArray<EndpointView> before = _stacks.WasUsed ? [.. _own.All.Select(own => own.Endpoint)] : [];
         foreach (string container in _own.Follow(view).Select(endpoint => endpoint.Record.ContainerId).Distinct())
         {
@@ -330,8 +333,9 @@ internal sealed class DescribeActor : WorkQueueActor
         NetworkRecord[] networks = NetworksOf(details);
         _findings.Put(details, labels, networks, IsOnMesh(details), stackOwner);
         CheckImage(details, networks);
+        ContainerLabels marked = IsOnMesh(details) ? SplitData.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =
-            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], labels.Replicated, _view!)];
+            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], marked, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
         foreach (EngineEndpoint linked in details.Endpoints.Where(endpoint => endpoint is { Links.IsEmpty: false, EndpointId.Length: > 0 }))
         {

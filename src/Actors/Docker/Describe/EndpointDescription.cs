@@ -25,7 +25,7 @@ public static class EndpointDescription
         string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
         if (container.IsIpv6Off)
         {
-            labels = ContainerLabels.Of(labels.Decode().SetItem(ContainerLabels.Ipv6Off, "true"));
+            labels = labels.With(ContainerLabels.Ipv6Off, "true");
         }
 
         string[] services = container.Labels.Services();

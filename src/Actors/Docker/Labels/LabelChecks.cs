@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
@@ -90,7 +91,8 @@ public static class LabelChecks
             (EngineNames.AllowLabel, AllowLabel.Read(allow).Problem),
             (EngineNames.IngressLabel, ingress is null ? null : IngressLabel.Read(ingress).Problem),
             (EngineNames.VipLabel, VirtualIpLabel.Read(labels).Error),
-            (WatchLabel.Name, WatchLabel.Read(labels) is null ? "is neither true nor false, and is ignored" : null),
+            (WatchLabel.Name, SwitchError(labels, WatchLabel.Name)),
+            (EngineNames.SeparateDataLabel, SwitchError(labels, EngineNames.SeparateDataLabel)),
         ];
         foreach ((string label, string? reason) in errors.Where(one => one.Reason is not null))
         {
@@ -103,6 +105,9 @@ public static class LabelChecks
         }
     }
 
+    private static string? SwitchError(ImmutableSortedDictionary<string, string> labels, string label) =>
+        SwitchLabel.Read(labels, label) is null ? "is neither true nor false, and is ignored" : null;
+
     private static IEnumerable<Problem> WithoutNetwork(EngineContainerDetails container, string? stackOwner)
     {
         string name = container.Name;
@@ -110,7 +115,9 @@ public static class LabelChecks
             ? "it has no mesh network of its own"
             : $"it shares the network stack of container {stackOwner}, which needs the label instead";
         bool isIsolated = container.NetworkMode == EngineNames.NoneMode;
-        foreach (string label in container.Labels.Keys.Where(LabelNames.IsKnown))
+
+        // That label only ends a notice, which a container without a mesh network never gets.
+        foreach (string label in container.Labels.Remove(EngineNames.SeparateDataLabel).Keys.Where(LabelNames.IsKnown))
         {
             if (label == EngineNames.IngressLabel && stackOwner is null)
             {

@@ -27,6 +27,8 @@ public static class LabelNames
         (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, by address "
             + "or domain name, and through which exit hosts. It replaces the networks' option `egress`."),
         (WatchLabel.Name, "true", "Records the container's connections for `meshnet policy suggest` and the web page."),
+        (EngineNames.SeparateDataLabel, "true", "The Compose service is meant to have its own volume on each host, "
+            + "as a cache or a database replica has. This ends the notice `compose-data-split`."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
@@ -34,7 +36,7 @@ public static class LabelNames
     /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
     public static bool IsForJoining(string label) => IsOurs(label) && label is not (
         EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel
-        or EgressList.Label or WatchLabel.Name);
+        or EgressList.Label or WatchLabel.Name or EngineNames.SeparateDataLabel);
 
     /// <summary>The label that a key such as MESHNET_EGRESS, mesnet.allow or com.meshnet.allow stands for.</summary>
     /// <returns>Null if it is near none.</returns>
