@@ -90,7 +90,14 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
     public TimeSpan After { get; init; }
 
     /// <summary>Why there is no answer, as a sentence with the host's name.</summary>
-    public string Silence => ErrorNamesHost ? Line.Error ?? Host : $"{Host}: {Line.Error}";
+    public string Silence => this switch
+    {
+        { IsBeingRemoved: true } => $"{Host} is being removed: 'meshnet status' says what that waits for",
+        { ErrorNamesHost: true } => Line.Error ?? Host,
+        _ => $"{Host}: {Line.Error}",
+    };
+
+    private bool IsBeingRemoved { get; init; }
 
     /// <summary>True for errors that this host wrote about the other; the other host's own say "this host".</summary>
     private bool ErrorNamesHost { get; init; }
@@ -115,7 +122,11 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
 
         bool isUnknown = line.Status is null or (int)HttpStatusCode.NotFound or (int)HttpStatusCode.Forbidden;
         string reason = line.Error ?? Reason(line.Answer) ?? $"it answered {line.Status} without a reason: see its log";
-        return new(line with { Answer = null, Error = isOther && isUnknown ? other : reason }, null) { ErrorNamesHost = (isOther && isUnknown) || line.Error is not null };
+        return new(line with { Answer = null, Error = isOther && isUnknown ? other : reason }, null)
+        {
+            ErrorNamesHost = (isOther && isUnknown) || line.Error is not null,
+            IsBeingRemoved = node is { Self: false } and ({ BeingRemoved: true } or { Status: "removed" }),
+        };
     }
 
     private static string? Reason(JsonElement? answer) =>

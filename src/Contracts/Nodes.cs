@@ -61,6 +61,14 @@ public sealed record NodeRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CredentialRow? AdmittedWith { get; init; }
 
+    /// <summary>
+    /// It is locked out, and its removal waits for a majority of the voters. Its status is "dead" meanwhile.
+    /// </summary>
+    public bool BeingRemoved { get; init; }
+
+    /// <summary>The status for a person to read.</summary>
+    public string DescribeStatus() => BeingRemoved ? "being removed" : Status;
+
     public bool IsOutboundOnly() => Inbound is not ("" or "open");
 
     /// <summary>False once it has left or was removed, also while its removal is pending.</summary>

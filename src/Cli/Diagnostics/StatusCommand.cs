@@ -10,20 +10,32 @@ public static class StatusCommand
     public static Command Create(CliContext context)
     {
         Option<bool> check = new("--check") { Description = "Exit with code 1 while there is a problem, as --all always does" };
-        Command command = new("status", "Show the state of this host, what is wrong, and how to fix it") { context.Json, check };
+        Option<bool> full = new(StatusLines.FullOption)
+        {
+            Description = "On a terminal, list every port, path, problem and notice, as in a pipe",
+        };
+        Command command = new("status", "Show the state of this host, what is wrong, and how to fix it")
+        {
+            context.Json, check, full,
+        };
         AllHosts hosts = AllHosts.AddTo(command);
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
+            TextWriter output = parsed.InvocationConfiguration.Output;
+            bool isForPerson = !parsed.GetValue(context.Json) && context.IsTerminal(output);
+            StatusLines lines = new(output, isForPerson && !parsed.GetValue(full));
             if (hosts.AreAsked(parsed))
             {
-                bool isForPerson = !parsed.GetValue(context.Json) && context.IsTerminal(parsed.InvocationConfiguration.Output);
-                await (isForPerson ? SummarizeAllAsync(context, hosts, parsed, cancellation) : StreamAllAsync(context, hosts, parsed, cancellation)).ConfigureAwait(false);
+                Task shown = isForPerson
+                    ? SummarizeAllAsync(context, hosts, parsed, lines, cancellation)
+                    : StreamAllAsync(context, hosts, parsed, lines, cancellation);
+                await shown.ConfigureAwait(false);
                 return;
             }
 
             using DaemonClient daemon = context.Connect(parsed);
             StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
-            context.Show(parsed, status, ModelJson.Default.StatusReport, output => Print(output, status, context.IsTerminal(output)));
+            context.Show(parsed, status, ModelJson.Default.StatusReport, _ => Print(output, lines, status, isForPerson));
             if (parsed.GetValue(check) && !status.Problems.IsEmpty)
             {
                 throw new CliException(status.Problems.Length == 1 ? "this host has a problem" : $"this host has {status.Problems.Length} problems");
@@ -33,12 +45,13 @@ public static class StatusCommand
     }
 
     /// <summary>Waits for all hosts, so that the problems can come first.</summary>
-    private static async Task SummarizeAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
+    private static async Task SummarizeAllAsync(
+        CliContext context, AllHosts hosts, ParseResult parsed, StatusLines lines, CancellationToken cancellation)
     {
         TextWriter output = parsed.InvocationConfiguration.Output;
         ImmutableArray<HostReply<StatusReport>> replies =
             [.. await hosts.AskAsync(context, parsed, "status", null, ModelJson.Default.StatusReport, cancellation).ToListAsync(cancellation).ConfigureAwait(false)];
-        PrintProblems(output, replies);
+        PrintProblems(output, lines, replies);
         foreach (HostReply<StatusReport> reply in replies.OrderBy(reply => reply.Answer is not null).ThenBy(reply => reply.Host, StringComparer.Ordinal))
         {
             if (reply.Answer is { } status)
@@ -51,17 +64,19 @@ public static class StatusCommand
             }
         }
 
+        lines.End();
         AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
     }
 
     /// <summary>For scripts: each host's line as it arrives, in the order and with the values of earlier versions.</summary>
-    private static async Task StreamAllAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
+    private static async Task StreamAllAsync(
+        CliContext context, AllHosts hosts, ParseResult parsed, StatusLines lines, CancellationToken cancellation)
     {
         ImmutableArray<HostReply<StatusReport>> replies = await hosts.ShowAsync(
             context, parsed, "status", null, ModelJson.Default.StatusReport, PrintLine, cancellation).ConfigureAwait(false);
         if (!parsed.GetValue(context.Json))
         {
-            PrintProblems(parsed.InvocationConfiguration.Output, replies);
+            PrintProblems(parsed.InvocationConfiguration.Output, lines, replies);
         }
 
         AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
@@ -73,13 +88,20 @@ public static class StatusCommand
         + $"docker: {status.Docker}"));
 
     /// <summary>Prints each problem once, with all hosts that report it.</summary>
-    private static void PrintProblems(TextWriter output, ImmutableArray<HostReply<StatusReport>> replies)
+    private static void PrintProblems(
+        TextWriter output, StatusLines lines, ImmutableArray<HostReply<StatusReport>> replies)
     {
-        foreach (IGrouping<string, string> problem in replies
-            .SelectMany(reply => (reply.Answer?.ListProblems() ?? []).Select(problem => (reply.Host, Problem: problem.ToString())))
-            .GroupBy(found => found.Problem, found => found.Host))
+        (ProblemDetail Problem, string Hosts)[] found =
+        [
+            .. from reply in replies
+               from problem in reply.Answer?.ListProblems() ?? []
+               group (Problem: problem, reply.Host) by problem.ToString() into same
+               let hosts = same.Select(one => one.Host).Order(StringComparer.Ordinal)
+               select (same.First().Problem, string.Join(", ", hosts)),
+        ];
+        foreach (((_, string hosts), string text) in lines.Problems(found, one => one.Problem))
         {
-            output.WriteLine($"problem on {string.Join(", ", problem.Order(StringComparer.Ordinal))}: {problem.Key}");
+            output.WriteLine($"problem on {hosts}: {text}");
         }
     }
 
@@ -89,15 +111,13 @@ public static class StatusCommand
     /// <summary>True for "3 of 3 hosts together".</summary>
     private static bool IsComplete(string admin) => admin.Split(' ') is [string together, "of", string hosts, ..] && together == hosts;
 
-    private static void Line(TextWriter output, string label, string value) => output.WriteLine($"{label + ":",-12}{value}");
-
     /// <param name="isTerminal">If not, a script may read the lines, and they keep the labels and values of earlier versions.</param>
-    private static void Print(TextWriter output, StatusReport status, bool isTerminal)
+    private static void Print(TextWriter output, StatusLines lines, StatusReport status, bool isTerminal)
     {
         ImmutableArray<ProblemDetail> problems = status.ListProblems();
-        foreach (ProblemDetail problem in problems)
+        foreach ((_, string text) in lines.Problems(problems, problem => problem))
         {
-            Line(output, "problem", problem.ToString());
+            lines.Line("problem", text);
         }
 
         if (isTerminal && !problems.IsEmpty)
@@ -105,7 +125,7 @@ public static class StatusCommand
             output.WriteLine();
         }
 
-        PrintFacts(output, isTerminal ? WithProblemCount(status) : status, isTerminal);
+        PrintFacts(lines, isTerminal ? WithProblemCount(status) : status, isTerminal);
     }
 
     /// <summary>A person would take the state "ready" to mean that nothing is wrong.</summary>
@@ -113,9 +133,9 @@ public static class StatusCommand
         ? status with { State = count == 1 ? "running, with 1 problem" : $"running, with {count} problems" }
         : status;
 
-    private static void PrintFacts(TextWriter output, StatusReport status, bool isTerminal)
+    private static void PrintFacts(StatusLines lines, StatusReport status, bool isTerminal)
     {
-        void Line(string label, string value) => StatusCommand.Line(output, label, value);
+        void Line(string label, string value) => lines.Line(label, value);
 
         Line("meshnet", status.Version);
         Line("state", status.State);
@@ -136,37 +156,42 @@ public static class StatusCommand
             Line("fast path", status.FastPath);
         }
 
-        foreach (WayRow path in status.Paths)
-        {
-            Line(isTerminal ? "path" : "way", $"{path.Network} to {path.Host}: {(path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}")}");
-        }
-
-        foreach (PublishedRow port in status.Published)
-        {
-            Line("port", string.Create(CultureInfo.InvariantCulture, $"{port.Container} {port.Port}/{port.Protocol} -> {port.Host}"));
-        }
-
-        foreach (ExposureRow own in status.Exposed)
-        {
-            Line("exposed", $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}");
-        }
-
-        foreach (EdgeRow edge in status.Edges)
-        {
-            Line("edge", $"{edge.Name} at {edge.Address}: {edge.Summary()}");
-        }
-
+        PrintLists(lines, status, isTerminal);
         if (status.Admin is { } admin && !(isTerminal && IsComplete(admin)))
         {
             Line("admin", isTerminal ? $"{admin} (the admin cluster serves --all, trace and the web page; containers do not need it)" : admin);
         }
 
         Line("docker", status.Docker);
-        IEnumerable<string> notices =
-            status.NoticeDetails.IsEmpty ? status.Notices : status.NoticeDetails.Select(notice => $"{notice}");
-        foreach (string notice in notices)
-        {
-            Line("notice", notice);
-        }
+        lines.Notices(
+            status.NoticeDetails.IsEmpty ? [.. status.Notices.Select(ProblemDetail.OfText)] : status.NoticeDetails);
+        lines.End();
     }
+
+    private static void PrintLists(StatusLines lines, StatusReport status, bool isTerminal)
+    {
+        int direct = status.Paths.Count(path => path.Reason.Length == 0);
+        lines.List(
+            isTerminal ? "path" : "way",
+            [.. status.Paths.Select(path => $"{path.Network} to {path.Host}: {Describe(path)}")],
+            $"{direct} direct, {status.Paths.Length - direct} through VXLAN");
+        lines.List(
+            "port",
+            [.. status.Published.Select(port => $"{port.Container} {port.Port}/{port.Protocol} -> {port.Host}")],
+            $"{status.Published.Length} published");
+        lines.List(
+            "exposed",
+            [
+                .. from own in status.Exposed
+                   select $"{own.Network}: {Table.Both(own.Address, own.IPv6Address)} on {own.Interface}",
+            ],
+            Printable.List([.. status.Exposed.Select(own => own.Network)]));
+        lines.List(
+            "edge",
+            [.. status.Edges.Select(edge => $"{edge.Name} at {edge.Address}: {edge.Summary()}")],
+            Printable.List([.. status.Edges.Select(edge => edge.Name)]));
+    }
+
+    private static string Describe(WayRow path) =>
+        path.Reason.Length == 0 ? "direct" : $"through VXLAN, because {path.Reason}";
 }

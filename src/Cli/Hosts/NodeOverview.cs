@@ -29,7 +29,7 @@ internal static class NodeOverview
     [
         node.Id[..8],
         node.Name,
-        node.Status,
+        node.DescribeStatus(),
         IPEndPoint.TryParse(node.Address, out IPEndPoint? gossip) ? $"{gossip.Address}" : node.Address,
         node.Self ? "this host" : PathOf(node),
         RoundTripOf(node),

@@ -28,11 +28,12 @@ public static class Rows
             LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
             Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
             NarrowMtu = narrow.GetValueOrDefault(member.Id),
+            BeingRemoved = epoch.Undecided.Contains(member.Id),
         }.WithPath(members, view, member, paths)),
     ];
 
     private static bool IsRemoved(NodeId host, MembershipView members, EpochReport epoch) =>
-        epoch.Removals.Any(one => one.Node == host) || (epoch.IsSelfRemoved && host == members.Self);
+        epoch.IsRemoved(host) || (epoch.IsSelfRemoved && host == members.Self);
 
     private static NodeRow WithPath(this NodeRow row, MembershipView members, MeshView view, Member member, PathAnswers paths)
     {

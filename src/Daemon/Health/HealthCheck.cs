@@ -29,7 +29,10 @@ internal sealed class HealthCheck(DaemonContext context)
             DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), Platform.Problem,
         ];
         _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>().Distinct());
-        return ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
+        ImmutableArray<Problem> shown = ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
+        return answers is { Epoch: { } epoch, Members: { } members }
+            ? [.. shown.Select(problem => EpochProblems.MarkFormer(problem, epoch, members))]
+            : shown;
     }
 
     private IEnumerable<Problem?> InMesh(ActorAnswers answers) =>

@@ -59,7 +59,8 @@ export class Hosts {
 
   #row(host) {
     const lost = this.#lost.get(host.Id);
-    const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : 'unreachable';
+    const absence = host.BeingRemoved ? 'being removed' : 'unreachable';
+    const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : absence;
     return {
       key: host.Id,
       cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), path(host), host.Version || 'unknown', lastSeen(host), number(host.Containers)],

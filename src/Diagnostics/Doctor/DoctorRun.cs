@@ -31,7 +31,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         bool hasOpenHost = mesh.Nodes.Any(node => node is { Status: "alive", Inbound: "open" });
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
-            .Where(node => !mesh.IsRejected && !IsFormerIdentity(node, mesh))
+            .Where(node => !mesh.IsRejected && !node.BeingRemoved && !IsFormerIdentity(node, mesh))
             .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
             .ConfigureAwait(false);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);

@@ -52,7 +52,7 @@ public static class GatewayProblems
         Severity.Notice,
         "container {container} has a random host port, which Docker cannot list on network {network}: choose the port, "
             + "as in -p 8080:80, or create the network without single-interface=true",
-        Remedy.Inspect("meshnet status"))
+        Remedy.Inspect("meshnet status --full"))
     {
         MessageHasAdvice = true,
         Help = "`docker port`, `docker compose port` and Testcontainers do not find the port. Status lists it.",

@@ -41,6 +41,9 @@ public sealed record EpochReport(
 
     /// <summary>The hosts that are locked out, but whose removal no majority has decided yet.</summary>
     public ImmutableArray<NodeId> Undecided { get; init; } = [];
+
+    /// <summary>A majority has decided the host's removal. Membership may still list it, as dead.</summary>
+    public bool IsRemoved(NodeId host) => Removals.Any(removal => removal.Node == host);
 }
 
 /// <summary>The progress of a removal.</summary>

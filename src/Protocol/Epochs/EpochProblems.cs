@@ -26,7 +26,7 @@ public static class EpochProblems
     public static readonly ProblemType<(string host, string id, string remover)> HostRemoved = new(
         "other-host-removed", Severity.Notice, "{host} ({id}) was removed from the mesh by {remover}", Remedy.None)
     {
-        Help = "Somebody ran `meshnet node rm`.",
+        Help = "Somebody ran `meshnet node rm`. Once the machine has rejoined, the notice says \"the former HOST\".",
     };
 
     public static readonly ProblemType<(string self, string host, string id)> AssertedOff = new(
@@ -60,6 +60,28 @@ public static class EpochProblems
                select deadlock is null
                    ? RemovalUndecided.Raise(member.Name, member.Name)
                    : s_deadlocked.Raise(member.Name, (host: member.Name, deadlock));
+    }
+
+    /// <summary>
+    /// Says "the former HOST" in a message about a removal while a live member has that name. This is decided when the
+    /// message is shown, because a host may rejoin at any time during a notice's hour.
+    /// </summary>
+    public static Problem MarkFormer(Problem problem, EpochReport epoch, MembershipView members)
+    {
+        ProblemType[] aboutRemovals = [HostRemoved, AssertedOff, RemovalPending, RemovalUndecided];
+        if (!aboutRemovals.Any(type => type.Code == problem.Type.Code) || !members.Members.Values.Any(IsNamesake))
+        {
+            return problem;
+        }
+
+        // A message names the host with its id, or else begins with its name.
+        int at = Math.Max(0, problem.Message.IndexOf($"{problem.Subject} (", StringComparison.Ordinal));
+        return problem with { Message = problem.Message.Insert(at, "the former ") };
+
+        bool IsNamesake(Member member) => member.Name == problem.Subject
+            && member.Status == MemberStatus.Alive
+            && !epoch.IsRemoved(member.Id)
+            && !epoch.Undecided.Contains(member.Id);
     }
 
     /// <summary>A locked-out host cannot vote. The advice has ids, because a host may rejoin under its name.</summary>

@@ -49,8 +49,14 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
 
     private string Describe(RemovalTarget node) => $"{node.Node.ToShortString()} ({StateOf(node)})";
 
-    private string StateOf(RemovalTarget node) =>
-        context.Epochs.IsRemoved(node.Node) ? "removed" : HasLeft(node) ? "left" : context.Table.Dead.Contains(node.Node) ? "dead" : "a member";
+    private string StateOf(RemovalTarget node) => node switch
+    {
+        _ when context.Epochs.IsRemoved(node.Node) => "removed",
+        _ when context.Admissions.LockedOut.Contains(node.Node) => "being removed",
+        _ when HasLeft(node) => "left",
+        _ when context.Table.Dead.Contains(node.Node) => "dead",
+        _ => "a member",
+    };
 
     private IEnumerable<RemovalTarget> Named() =>
         context.Table.Nodes.Select(node => new RemovalTarget(node.Key, node.Value.Name))

@@ -139,6 +139,35 @@ public sealed class RemovalTests : IAsyncLifetime
         static Func<string, bool> Has(string part) => text => text.Contains(part, StringComparison.Ordinal);
     }
 
+    [LongFact]
+    public async Task A_join_on_a_host_that_has_yet_to_learn_that_it_is_out_joins_anew_or_fails()
+    {
+        await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters"));
+        Assert.StartsWith("already joined", (await Node3.Join()).Output, StringComparison.Ordinal);
+
+        Assert.StartsWith("joined", (await JoinAfterRemoval(rotations: 0)).Output, StringComparison.Ordinal);
+        await Eventually.Becomes(
+            "the notice means the former identity", Node1.Status, text => text.Contains("the former docker-node3 ("));
+
+        // The others then no longer have the key with which they could tell the host of its removal.
+        (await JoinAfterRemoval(rotations: 5)).Complains("meshnet reset --force");
+
+        async Task<CommandResult> JoinAfterRemoval(int rotations)
+        {
+            _ = (await _lab.Script("cut", ["3"])).Output;
+            _ = (await Node1.MeshNet("node", "rm", "docker-node3", "--assert-off")).Output;
+            await Eventually.Becomes("node 3 is gone", Node1.Status, text => text.Contains("2 alive of 2"), Booting);
+            for (int done = 0; done < rotations; done++)
+            {
+                await Eventually.Prints("the key is new", () => Node1.MeshNet("key", "rotate"), _ => true, Booting);
+            }
+
+            string line = (await Node1.MeshNet("token")).Output;
+            _ = (await _lab.Script("heal", [])).Output;
+            return await Node3.Exec(Booting, ["sh", "-c", line]);
+        }
+    }
+
     [Fact]
     public async Task A_host_that_answers_is_removed_by_force_only_and_serves_everything_again_when_it_has_joined_and_done_what_the_status_says()
     {

@@ -48,6 +48,52 @@ public sealed class TerminalOutputTests : IDisposable
     }
 
     [Fact]
+    public async Task The_status_of_a_full_host_fits_a_screen_and_scripts_get_every_line()
+    {
+        int[] hundred = [.. Enumerable.Range(1, 100)];
+        Answer(s_status with
+        {
+            Published = [.. hundred.Select(number => new PublishedRow($"c{number}", 80, "tcp", $"0.0.0.0:{number}"))],
+            Paths = [.. hundred.Select(number => new WayRow($"n{number}", "far", "", number > 1 ? "" : "of a router"))],
+            ProblemDetails = [.. hundred.Select(number => Detail("common", number)), Detail("rare", 1)],
+            NoticeDetails = [.. hundred.Select(number => Detail("usual", number)), Detail("odd", 1), Detail("last", 1)],
+        });
+
+        string[] read = await RunAsync(isTerminal: true, "status");
+
+        Assert.InRange(read.Length, 1, 23);
+        Assert.Equal(["problem:    c1 [common], and 99 more of this kind", "problem:    c1 [rare]", ""], read[..3]);
+        Assert.Equal(
+            [
+                "path:       99 direct, 1 through VXLAN", "port:       100 published", "docker:     version 28",
+                "notice:     c1 [usual]", "notice:     c1 [odd]", "notice:     and 99 usual, 1 last",
+                "Long lists are summed up: --full shows everything.",
+            ],
+            read[^7..]);
+        string[][] unabridged = [await RunAsync(false, "status"), await RunAsync(true, "status", "--full")];
+        foreach (string[] whole in unabridged)
+        {
+            Assert.Equal(101, whole.Count(line => line.StartsWith("problem: ", StringComparison.Ordinal)));
+            Assert.Equal(100, whole.Count(line => line.Contains(" 80/tcp -> ", StringComparison.Ordinal)));
+            Assert.Equal(100, whole.Count(line => line.Contains(" to far: ", StringComparison.Ordinal)));
+            Assert.Equal(102, whole.Count(line => line.StartsWith("notice: ", StringComparison.Ordinal)));
+            Assert.Equal("notice:     c1 [last]", whole[^1]);
+        }
+
+        static ProblemDetail Detail(string code, int number) => ProblemDetail.OfText($"c{number}") with { Code = code };
+    }
+
+    [Fact]
+    public async Task A_host_that_is_being_removed_is_not_called_dead_or_unreachable()
+    {
+        Answer(s_home, s_office with { Status = "dead", BeingRemoved = true });
+        _answers["/meshnet/all/status"] = """{"Host":"office","Node":"22222222","Error":"office is unreachable"}""";
+
+        Assert.Matches("^office +being removed ", (await RunAsync(isTerminal: true, "node", "ls"))[2]);
+        Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "status", "--all"))[0]);
+    }
+
+    [Fact]
     public async Task The_status_of_all_hosts_begins_with_the_problems_and_the_silent_hosts()
     {
         Answer(s_home, s_office);

@@ -1,6 +1,7 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Lifecycle;
 using MeshNet.Node.Tests.Daemon;
+using MeshNet.Protocol.Epochs;
 
 namespace MeshNet.Node.Tests.Lifecycle;
 
@@ -79,6 +80,44 @@ public sealed class NodeRemovalTests : DaemonTest
         Assert.DoesNotContain(_world.Node.Asked, asked => asked is RemoveNodes);
         Assert.StartsWith("removed ", await daemon.RemoveNodesAsync(new([dead.Id.ToShortString()], assertOff), default), StringComparison.Ordinal);
         await daemon.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(true, "removed")]
+    [InlineData(false, "being removed")]
+    public async Task A_former_identity_is_not_called_dead_once_its_removal_has_begun(bool isDecided, string state)
+    {
+        Member former = new(new(UInt128.MaxValue / 3), "twin", FakeEdges.Own, new(1, 0), 1, MemberStatus.Dead);
+        Member live = former with { Id = new(5), Address = new(IPAddress.Loopback, 1), Status = MemberStatus.Alive };
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(former, live);
+        _world.Node.Answers[typeof(GetEpoch)] = () => isDecided
+            ? new EpochReport(2, [], [new(former.Id, "twin", 2, "self", "self", Settled: false, [])])
+            : new EpochReport(1, [], []) { Undecided = [former.Id] };
+        _world.Adapters.Answering.Add(live.Address);
+        await using NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync(new(), default);
+
+        await Fails(daemon.RemoveNodesAsync(new(["twin"], false), default), $"{former.Id.ToShortString()} ({state}, ");
+
+        Assert.Contains((await daemon.StatusAsync(default)).Problems, text => text.StartsWith("the former twin "));
+    }
+
+    [Fact]
+    public async Task The_notice_of_a_removal_says_former_once_the_machine_has_joined_again()
+    {
+        await using NodeDaemon daemon = _world.Start();
+        await daemon.InitAsync(new(), default);
+        _world.Problems.Announce(EpochProblems.HostRemoved.Raise("twin", ("twin", "0badcafe", "self")));
+        _world.Problems.Announce(EpochProblems.AssertedOff.Raise("twin", ("twin", "twin", "0badcafe")));
+        Assert.DoesNotContain((await daemon.StatusAsync(default)).Notices, text => text.Contains("former"));
+
+        Member again = new(new(5), "twin", new(IPAddress.Loopback, 1), new(1, 0), 1, MemberStatus.Alive);
+        _world.Node.Answers[typeof(GetMembershipView)] = () => NodeScript.Members(again);
+
+        Assert.Collection(
+            (await daemon.StatusAsync(default)).Notices,
+            text => Assert.Equal("the former twin (0badcafe) was removed from the mesh by self", text),
+            text => Assert.StartsWith("an operator asserted on twin that the former twin (0badcafe) is off", text));
     }
 
     [Fact]

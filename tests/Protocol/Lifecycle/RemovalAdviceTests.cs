@@ -36,6 +36,22 @@ public sealed class RemovalAdviceTests
     }
 
     [Fact]
+    public void An_ambiguous_name_says_which_host_is_being_removed()
+    {
+        LockoutMesh mesh = new(4);
+        mesh.Describe(2, record => record with { Name = "host4" });
+        mesh.Pass(5);
+        Array.ForEach([2, 3], mesh.Cluster.Stop);
+        mesh.Remove(0, 3, assertOff: false, force: true);
+        mesh.Pass(15);
+
+        long request = mesh.Cluster.Send(0, new RemoveNodes(["host4"], AssertOff: true));
+
+        string reason = Assert.IsType<Refused>(mesh.Cluster.Answer(request)).Reason;
+        Assert.Contains($"{mesh.Cluster.Nodes[3].ToShortString()} (being removed)", reason);
+    }
+
+    [Fact]
     public void A_replacement_succeeds_if_the_former_identity_is_unknown_or_already_removed()
     {
         LockoutMesh mesh = new(3);

@@ -6,6 +6,9 @@ namespace MeshNet.Protocol.Lifecycle.Procedures;
 /// </summary>
 public sealed class RemovalProcedure(RemoveNodes command, ProcedureTimes times) : HostProcedure
 {
+    /// <summary>Asked for only if an argument matches several hosts.</summary>
+    private EpochReport? _epoch;
+
     /// <summary>What was done; empty after a failure.</summary>
     public string Result { get; private set; } = "";
 
@@ -19,6 +22,12 @@ public sealed class RemovalProcedure(RemoveNodes command, ProcedureTimes times) 
         foreach (string text in command.Nodes)
         {
             Member[] meant = HostNames.Find(others, text, member => (member.Id, member.Name));
+            if (meant.Length > 1)
+            {
+                yield return new HostStep.AskMesh(GetEpoch.Instance, times.Answer);
+                _epoch = (EpochReport)Answer!;
+            }
+
             foreach (HostStep step in meant.SelectMany(member => RefuseReachable(self, member, text, meant)))
             {
                 yield return step;
@@ -39,13 +48,20 @@ public sealed class RemovalProcedure(RemoveNodes command, ProcedureTimes times) 
     }
 
     /// <summary>A rejoined host shares its name with its former identity, so advice could hit the wrong one.</summary>
-    private static string Ambiguity(string text, Member[] meant)
+    private string Ambiguity(string text, Member[] meant)
     {
         IEnumerable<string> matches =
             from member in meant
-            select $"{member.Id.ToShortString()} ({member.Status.ToString().ToLowerInvariant()}, {member.Address})";
+            select $"{member.Id.ToShortString()} ({StateOf(member, _epoch!)}, {member.Address})";
         return $"{text} matches {string.Join(", ", matches)}: give 'meshnet node rm' the id of the one that you mean";
     }
+
+    private static string StateOf(Member member, EpochReport epoch) => member switch
+    {
+        _ when epoch.IsRemoved(member.Id) => "removed",
+        _ when epoch.Undecided.Contains(member.Id) => "being removed",
+        _ => member.Status.ToString().ToLowerInvariant(),
+    };
 
     /// <summary>
     /// Membership takes seconds to detect a failure, so a member believed alive is probed, except one at this host's
