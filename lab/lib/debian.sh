@@ -43,18 +43,22 @@ unpack_packages() {
 
 # fresh_debian RELEASE PACKAGES: prints the directory of a minimal Debian 12 or 13 with these packages, which have
 # commas between them. It is downloaded once.
-fresh_debian() {
+fresh_debian() (
   local from=$EPOCHREALTIME suites=([12]=bookworm [13]=trixie) base mirror
   base=/var/cache/meshnet-lab/debian$1-$(cksum <<<"$2" | cut -d ' ' -f 1)
   echo "$base"
+  if [ -e "$base" ]; then return; fi
+  # Another checkout may be downloading into the same directory.
+  mkdir -p "${base%/*}"
+  exec 8>"$base.lock"
+  flock 8
   if [ -e "$base" ]; then return; fi
   type -P debootstrap >/dev/null || die "debootstrap is missing: apt install debootstrap"
   mirror=$(debian_mirror)
   [ -n "$mirror" ] || die "apt has no source of Debian's own packages: a fresh Debian cannot be downloaded"
   rm -rf "$base.new"
-  mkdir -p "${base%/*}"
-  debootstrap --variant=minbase --include="$2" "${suites[$1]}" "$base.new" "$mirror" >"$base.log" 2>&1 </dev/null ||
+  debootstrap --variant=minbase --include="$2" "${suites[$1]}" "$base.new" "$mirror" >"$base.log" 2>&1 </dev/null 8>&- ||
     die "a fresh Debian could not be downloaded: see $base.log"
   rm -rf "$base.new"/var/cache/apt/archives/*.deb
   mv "$base.new" "$base" && report "downloaded a fresh Debian into $base" "$from" >&2
-}
+)
