@@ -124,7 +124,7 @@ public sealed class ReferencesTests : EngineTestKit
     public void A_stopped_container_whose_network_was_made_anew_is_connected_to_the_present_one()
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb;
         Start();
 
         Assert.Contains("reconnect a demo d", Engine.Calls);
@@ -147,7 +147,7 @@ public sealed class ReferencesTests : EngineTestKit
         Do(() => Engine.Release("network 9"));
 
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb;
         Do(() => Engine.Emit(EngineEventKind.ContainerCreated, containerId: Mesh.EngineId('a'), time: 2));
         Assert.Contains("reconnect a demo d", Engine.Calls);
     }
@@ -156,7 +156,7 @@ public sealed class ReferencesTests : EngineTestKit
     public void One_that_should_run_and_could_not_is_started_as_well()
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0) with
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb with
         {
             RestartPolicy = "always",
             StartError = $"network {Mesh.EngineId('f')} not found",
@@ -183,7 +183,7 @@ public sealed class ReferencesTests : EngineTestKit
     public void What_cannot_be_put_right_is_a_problem_until_the_container_is_gone()
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb;
         Engine.Refusals["reconnect a demo d"] = "invalid address 10.99.0.5";
         Start();
         string problem = Assert.Single(Broken).Message;
@@ -236,7 +236,7 @@ public sealed class ReferencesTests : EngineTestKit
     public void One_that_has_never_run_is_not_started()
     {
         Break("");
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0) with
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb with
         {
             RestartPolicy = "always",
             StartError = $"network {Mesh.EngineId('f')} not found",
@@ -284,10 +284,23 @@ public sealed class ReferencesTests : EngineTestKit
         Assert.Single(Engine.Calls, $"find {Mesh.EngineId('a')}");
     }
 
+    [Fact]
+    public void One_that_the_user_has_disconnected_meanwhile_is_left_alone()
+    {
+        Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb with { Endpoints = [] };
+        Start();
+
+        Assert.DoesNotContain(Engine.Calls, call => call.StartsWith("reconnect", StringComparison.Ordinal));
+    }
+
+    private static EngineContainerDetails StaleWeb =>
+        Mesh.Details('a', "web", process: 0, endpoints: new EngineEndpoint(Mesh.EngineId('f'), "", []));
+
     private void Break(string refusal)
     {
         Engine.Containers.Add(Stopped('a', "web", "demo", Mesh.EngineId('f')));
-        Engine.Details[Mesh.EngineId('a')] = Mesh.Details('a', "web", process: 0);
+        Engine.Details[Mesh.EngineId('a')] = StaleWeb;
         if (refusal.Length > 0)
         {
             Engine.Refusals["reconnect a demo d"] = refusal;

@@ -179,7 +179,9 @@ internal sealed class ReferencesActor : WorkQueueActor
         bool isReconnected = false;
         foreach ((EngineReference reference, EngineNetwork present) in broken)
         {
-            if (await _engine.InspectNetworkAsync(reference.NetworkId, CancellationToken.None) is null)
+            // Docker sends no event when a stopped container is disconnected, or connected with other settings.
+            bool isStale = details.Endpoints.Any(endpoint => endpoint.NetworkId == reference.NetworkId);
+            if (isStale && await _engine.InspectNetworkAsync(reference.NetworkId, CancellationToken.None) is null)
             {
                 await _engine.ReconnectAsync(container.Id, reference.NetworkName, present.Id, CancellationToken.None);
                 isReconnected = true;
