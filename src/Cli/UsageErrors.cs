@@ -52,12 +52,18 @@ public static class UsageErrors
         }
 
         string path = PathOf(command);
-        string reason = parsed.UnmatchedTokens is [string word, ..] ? Explain(command, word) : parsed.Errors[0].Message;
+        string reason = parsed.UnmatchedTokens is [string word, ..]
+            ? Explain(command, word)
+            : OneLine(parsed.Errors[0].Message);
         using TerminalWriter writer = new(error) { Width = TerminalWriter.WidthOf(error) };
         writer.WriteLine($"meshnet: {reason}");
         writer.WriteLine($"See '{path} --help'.");
         return true;
     }
+
+    /// <summary>The parser lists the choices of an option or argument on indented lines of their own.</summary>
+    private static string OneLine(string message) =>
+        message.Replace(":\n\t", ": ", StringComparison.Ordinal).Replace("\n\t", ", ", StringComparison.Ordinal);
 
     private static string Explain(Command command, string word)
     {

@@ -34,6 +34,8 @@ namespace MeshNet.Contracts;
 [JsonSerializable(typeof(IngressRow[]))]
 [JsonSerializable(typeof(MeshIngressRow[]))]
 [JsonSerializable(typeof(BridgeRow[]))]
+[JsonSerializable(typeof(MeshUsage))]
+[JsonSerializable(typeof(ConversionPlan[]))]
 [JsonSerializable(typeof(ExposeResult))]
 [JsonSerializable(typeof(ClientConfiguration))]
 [JsonSerializable(typeof(ClientRow[]))]

@@ -37,7 +37,7 @@ public static class CommandTree
             DoctorCommand.Create(context),
             TraceCommand.Create(context),
             ConfigCommand.Create(context),
-            ImportCommand.Create(),
+            ImportCommand.Create(context),
             LogLevelCommand.Create(context),
             ResetCommand.Create(),
             ConfirmMachineCommand.Create(),

@@ -24,11 +24,13 @@ public static class DockerProblems
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: remove that one with 'docker network rm {id}', or the "
-            + "mesh's with 'meshnet network rm {word}'",
+            + "mesh's with 'meshnet network rm {word}'. To move a bridge's containers to the mesh's instead, see "
+            + "'meshnet import --from bridge {word}'",
         Remedy.Fix("docker network rm {id}"))
     {
         MessageHasAdvice = true,
-        Help = "A local Docker network has the same name as a network of the mesh. Remove one of the two.",
+        Help = "A local Docker network has the same name as a network of the mesh. Remove one of the two, or "
+            + "import a bridge.",
     };
 
     public static readonly ProblemType<(string network, string error)> NetworkRefused = new(

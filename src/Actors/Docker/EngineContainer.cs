@@ -61,6 +61,22 @@ public sealed record EngineContainerDetails(
     /// <summary>Its processes are frozen, but its network stack still responds.</summary>
     public bool Paused { get; init; }
 
+    /// <inheritdoc cref="EngineContainer.Restarting"/>
+    public bool Restarting { get; init; }
+
+    public bool IsBeingRemoved { get; init; }
+
+    /// <summary>It has <c>--rm</c>.</summary>
+    public bool AutoRemove { get; init; }
+
+    /// <summary>The time of its last start, in RFC 3339.</summary>
+    public string StartedAt { get; init; } = "";
+
+    /// <summary>The image as the user named it.</summary>
+    public string ImageName { get; init; } = "";
+
+    public bool MountsDockerSocket { get; init; }
+
     /// <summary>Its first start failed and the caller got the error, so Docker's restart policy does not apply yet.</summary>
     public bool NeverRan { get; init; }
 
@@ -123,6 +139,11 @@ public sealed record EngineEndpoint(string NetworkId, string EndpointId, Immutab
 
     /// <summary>What <c>--link</c> asked for.</summary>
     public ImmutableArray<NameLink> Links { get; init; } = [];
+
+    /// <summary>Its IPv4 address; empty while the container does not run.</summary>
+    public string Address { get; init; } = "";
+
+    public string Ipv6Address { get; init; } = "";
 
     /// <summary>What <c>--ip</c> asked for; empty without one.</summary>
     public string RequestedAddress { get; init; } = "";

@@ -30,6 +30,9 @@ public sealed record EngineNetwork(
     /// <summary><c>--ip-range</c>, CIDR; empty: none was given.</summary>
     public string Range { get; init; } = "";
 
+    /// <summary>Each subnet with its own gateway, range and auxiliary addresses.</summary>
+    public ImmutableArray<EnginePool> Pools { get; init; } = [];
+
     /// <summary><c>local</c>; <c>swarm</c> for one of Swarm's; <c>global</c> for one that a key-value store shares.</summary>
     public string Scope { get; init; } = "";
 
@@ -44,7 +47,7 @@ public sealed record EngineNetwork(
 /// <param name="Address">IPv4 without prefix length; empty when it has none.</param>
 public sealed record EngineAttachment(string EndpointId, string ContainerId, string ContainerName, string Address);
 
-/// <summary>A subnet of a network to create, with its options.</summary>
+/// <summary>A subnet of a network, with its options.</summary>
 /// <param name="Subnet">CIDR.</param>
 /// <param name="Gateway">Without prefix length; empty: not given.</param>
 /// <param name="Range"><c>--ip-range</c>, CIDR; empty: not given.</param>

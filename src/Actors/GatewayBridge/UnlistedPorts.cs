@@ -3,7 +3,7 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>Docker lists no ports on a single-interface network. This finds where that does harm.</summary>
-internal static class UnlistedPorts
+public static class UnlistedPorts
 {
     public static IEnumerable<Problem> NoticesOf(EngineContainerDetails container, string network)
     {
@@ -13,9 +13,7 @@ internal static class UnlistedPorts
             yield break;
         }
 
-        bool publishesExposed = container.PublishesAll
-            && container.ExposedPorts.Except(container.Ports.Select(port => port.ContainerPort)).Any();
-        if (publishesExposed || container.Ports.Any(LeavesChoice))
+        if (HasRandomPort(container))
         {
             yield return GatewayProblems.RandomPortUnlisted.Raise(container.Name, (container.Name, network));
         }
@@ -26,10 +24,17 @@ internal static class UnlistedPorts
         }
     }
 
+    public static bool HasRandomPort(EngineContainerDetails container)
+    {
+        bool publishesExposed = container.PublishesAll
+            && container.ExposedPorts.Except(container.Ports.Select(port => port.ContainerPort)).Any();
+        return publishesExposed || container.Ports.Any(LeavesChoice);
+    }
+
     private static bool LeavesChoice(EnginePort port) => port.HostPort is "" or "0" || port.HostPort.Contains('-');
 
     /// <summary>Traefik ignores the case of its labels.</summary>
-    private static bool LacksTraefikPort(ImmutableSortedDictionary<string, string> labels)
+    public static bool LacksTraefikPort(ImmutableSortedDictionary<string, string> labels)
     {
         string[] own =
         [

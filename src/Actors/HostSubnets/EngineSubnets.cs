@@ -33,7 +33,7 @@ public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableA
         };
     }
 
-    private static string Title(EngineNetwork network) => $"network {network.Name} (driver {network.Driver})";
+    private static string Title(EngineNetwork network) => TakenSubnet.HolderOf(network.Name, network.Driver);
 
     private static IEnumerable<Block> Parsed(EngineNetwork network) =>
         network.Subnets.Select(text => Block.TryParse(text, out Block subnet) ? subnet : (Block?)null).OfType<Block>();

@@ -152,7 +152,8 @@ public static class NetworkCommands
         return command;
     }
 
-    private static ImmutableSortedDictionary<string, string> Pairs(string[]? texts)
+    /// <summary>Parses repeated <c>key=value</c> flags.</summary>
+    public static ImmutableSortedDictionary<string, string> Pairs(string[]? texts)
     {
         ImmutableSortedDictionary<string, string>.Builder pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (string text in texts ?? [])

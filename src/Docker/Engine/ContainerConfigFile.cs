@@ -10,6 +10,9 @@ namespace MeshNet.Docker.Engine;
 /// </summary>
 internal static class ContainerConfigFile
 {
+    public static string PathOf(string engineRoot, string containerId) =>
+        $"{engineRoot}/containers/{containerId}/config.v2.json";
+
     /// <returns>Null if the container has been removed.</returns>
     public static StoredContainer? Read(string path)
     {

@@ -37,7 +37,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     }
 
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
-        ContainerConfigFile.Read($"{engineRoot}/containers/{containerId}/config.v2.json");
+        ContainerConfigFile.Read(ContainerConfigFile.PathOf(engineRoot, containerId));
 
     public void AddHost(string engineRoot, string containerId, HostsEntry entry)
     {

@@ -52,6 +52,10 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
 
+    /// <summary>Waits for the container's own stop timeout, and then kills it.</summary>
+    public Task StopContainerAsync(string id, CancellationToken cancellationToken) =>
+        Do(() => engine.Containers.StopContainerAsync(Segment(id), new(), cancellationToken));
+
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) => Do(async () =>
     {
         ContainerInspectResponse details = NotNull(await engine.Containers.InspectContainerAsync(Segment(containerId), cancellationToken));

@@ -90,6 +90,12 @@ internal static class EngineRecords
             ])
         {
             Paused = details.State?.Paused == true,
+            Restarting = details.State?.Restarting == true,
+            IsBeingRemoved = details.State?.Status is "removing" or "dead",
+            AutoRemove = details.HostConfig?.AutoRemove == true,
+            StartedAt = details.State?.StartedAt ?? "",
+            ImageName = details.Config?.Image ?? "",
+            MountsDockerSocket = Present(details.Mounts).Any(one => Path.GetFileName(one.Source) == "docker.sock"),
             NeverRan = details.State?.Status == "created",
             HasListedPorts = Ports(details.NetworkSettings?.Ports).Any(),
             StopSignal = StopSignal.Parse(details.Config?.StopSignal ?? ""),
@@ -139,6 +145,7 @@ internal static class EngineRecords
                 .. pools.SelectMany(pool => Sorted(pool.AuxAddress)).Select(entry => KeyValuePair.Create(entry.Key, WithoutPrefix(entry.Value))),
             ],
             Range = pools.Select(pool => AddressText.Subnet(pool.IPRange ?? "")).FirstOrDefault(range => range.Length > 0) ?? "",
+            Pools = [.. pools.Select(From)],
             Scope = network.Scope ?? "",
             Ingress = network.Ingress,
         };
@@ -180,7 +187,14 @@ internal static class EngineRecords
         }
     }
 
-    private static IPAMConfig Pool(string subnet, string gateway, ImmutableSortedDictionary<string, string> auxiliary, string range = "")
+    private static EnginePool From(IPAMConfig pool) => new(
+        AddressText.Subnet(pool.Subnet ?? ""),
+        WithoutPrefix(pool.Gateway),
+        AddressText.Subnet(pool.IPRange ?? ""),
+        Sorted(pool.AuxAddress?.ToDictionary(entry => entry.Key, entry => WithoutPrefix(entry.Value))));
+
+    public static IPAMConfig Pool(
+        string subnet, string gateway, ImmutableSortedDictionary<string, string> auxiliary, string range = "")
     {
         IPAMConfig pool = new() { Subnet = subnet, AuxAddress = new Dictionary<string, string>(auxiliary) };
         if (gateway.Length > 0)
@@ -268,6 +282,8 @@ internal static class EngineRecords
             .. Present(endpoint.Links).Select(link => link.TrimStart('/').Split(':')).Where(parts => parts[0].Length > 0)
                 .Select(parts => new NameLink(parts[^1], parts[0])),
         ],
+        Address = endpoint.IPAddress ?? "",
+        Ipv6Address = endpoint.GlobalIPv6Address ?? "",
         RequestedAddress = endpoint.IPAMConfig?.IPv4Address ?? "",
         Priority = endpoint.GwPriority,
     };

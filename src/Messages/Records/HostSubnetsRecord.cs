@@ -9,6 +9,9 @@ public readonly record struct TakenSubnet(Block Subnet, string Holder)
 {
     /// <summary>A route this wide acts as a default route, like a VPN's two /1 routes, and takes no subnet.</summary>
     public static bool IsCatchAll(Block destination) => destination.PrefixLength <= 7;
+
+    /// <summary>The holder that is a Docker network. Hosts compare this text, so it must not change.</summary>
+    public static string HolderOf(string network, string driver) => $"network {network} (driver {driver})";
 }
 
 /// <summary>An IPv6 subnet that is already in use on a host.</summary>

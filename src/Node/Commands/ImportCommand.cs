@@ -2,48 +2,138 @@ using System.CommandLine;
 using Docker.DotNet;
 using MeshNet.Actors.Docker;
 using MeshNet.Cli;
+using MeshNet.Cli.Networks;
 using MeshNet.Contracts;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Import;
+using MeshNet.Docker.Import.Bridges;
 
 namespace MeshNet.Node.Commands;
 
-/// <summary><c>meshnet import</c>: migrates this host's containers from another multi-host network to a new mesh network.</summary>
-public static class ImportCommand
+/// <summary>
+/// <c>meshnet import</c>: moves this host's containers from a bridge or another overlay to a mesh network.
+/// </summary>
+public sealed class ImportCommand
 {
-    public static Command Create()
+    private const string Bridge = "bridge";
+
+    private readonly Argument<string?> _network = new("network")
     {
-        Argument<string> network = new("network") { Description = "The old network" };
-        Option<string> from = new("--from")
+        Description = "The old network; with --from bridge, leave it out to see the plans for all",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Option<string> _from = new("--from")
+    {
+        Description =
+            "The kind of the old network: bridge, swarm, kv (key-value store), or mesh to rename a mesh network",
+        Required = true,
+    };
+
+    private readonly Option<string?> _name = new("--as")
+    {
+        Description = "Not for a bridge: the new network's name; default: the old name plus -mesh, or with --from mesh "
+            + "the old name without it",
+    };
+
+    private readonly Option<string> _subnet = new("--subnet")
+    {
+        Description = "The new network's subnet; default: a bridge's own if that is safe, else an automatic one",
+        DefaultValueFactory = _ => "",
+    };
+
+    private readonly Option<string[]> _options = new("--opt", "-o")
+    {
+        Description = "For a bridge: an option of the new network as key=value, repeatable",
+    };
+
+    private readonly Option<bool> _apply =
+        new("--apply") { Description = "Carry out the plan instead of only printing it" };
+
+    private readonly Option<bool> _undo = new("--undo")
+    {
+        Description = "For a bridge: make the network a bridge again on this host",
+    };
+
+    private readonly Option<bool> _disconnect = new("--disconnect")
+    {
+        Description =
+            "Not for a bridge: take the containers off the old network, once those of all hosts are on the new one",
+    };
+
+    private readonly CliContext _context;
+    private readonly Command _command;
+    private readonly SettingsOptions _settings;
+
+    private ImportCommand(CliContext context)
+    {
+        _context = context;
+        _from.AcceptOnlyFromAmong([Bridge, .. ImportSource.All.Select(source => source.Word)]);
+        _command =
+            new("import", "Move containers from a bridge, or a Swarm or key-value store overlay, to a mesh network")
         {
-            Description = "The kind of the old network: swarm, kv (key-value store), or mesh to rename a mesh network",
-            Required = true,
+            _network, _from, _name, _subnet, _options, _apply, _undo, _disconnect, context.Json,
         };
-        from.AcceptOnlyFromAmong([.. ImportSource.All.Select(source => source.Word)]);
-        Option<string?> name = new("--as") { Description = "The new network's name; default: the old name plus -mesh, or with --from mesh the old name without it" };
-        Option<string> subnet = new("--subnet") { Description = "The new network's subnet; default: one from the automatic pool", DefaultValueFactory = _ => "" };
-        Option<bool> apply = new("--apply") { Description = "Run the commands instead of printing them" };
-        Option<bool> disconnect = new("--disconnect")
+        _settings = SettingsOptions.AddTo(_command);
+        _command.SetAction(CliContext.Run((parsed, cancellation) =>
+            parsed.GetValue(_from) == Bridge
+                ? FromBridgeAsync(parsed, cancellation)
+                : FromOverlayAsync(parsed, cancellation)));
+    }
+
+    public static Command Create(CliContext context) => new ImportCommand(context)._command;
+
+    private static void Refuse(ParseResult parsed, string reason, params Option[] options)
+    {
+        if (FirstGiven(parsed, options) is { } flag)
         {
-            Description = "Take the containers off the old network, once those of all hosts are on the new one",
-        };
-        Command command = new("import", "Migrate running containers from a Swarm or key-value store overlay to a new mesh network")
+            throw new CliException($"{flag} {reason}: leave it out");
+        }
+    }
+
+    private static string? FirstGiven(ParseResult parsed, params Option[] options) =>
+        options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false })?.Name;
+
+    private Task FromBridgeAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        Refuse(parsed, "is not for a bridge, whose name passes to the mesh network at once", _name, _disconnect);
+        string? network = parsed.GetValue(_network);
+        if (network is null && FirstGiven(parsed, _apply, _undo, _subnet) is { } flag)
         {
-            network, from, name, subnet, apply, disconnect,
-        };
-        SettingsOptions settings = SettingsOptions.AddTo(command);
-        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+            throw new CliException($"{flag} needs a network's name: 'meshnet import --from bridge' lists the bridges");
+        }
+
+        if (parsed.GetValue(_undo))
         {
-            ImportSource source = ImportSource.All.Single(known => known.Word == parsed.GetValue(from));
-            string old = parsed.GetValue(network)!;
-            ImportRequest request = new(source, old, parsed.GetValue(name) ?? source.NewName(old), parsed.GetValue(subnet)!, parsed.GetValue(disconnect));
-            using DockerClient docker = EngineClient.Open(settings.Load(parsed).DockerSocket);
-            EngineAdapter engine = new(docker, TimeProvider.System);
-            await RunAsync(
-                engine, request, parsed.GetValue(apply),
-                TerminalWriter.Unwrapped(parsed.InvocationConfiguration.Output), cancellation).ConfigureAwait(false);
-        }));
-        return command;
+            Refuse(parsed, "does nothing with --undo", _subnet, _options);
+        }
+
+        string subnet = AddressText.Subnet(parsed.GetValue(_subnet)!);
+        if (subnet.Length > 0 && !(Block.TryParse(subnet, out Block block) && block.Start != 0))
+        {
+            throw new CliException(
+                $"--subnet '{Printable.Shorten(subnet)}' is not an IPv4 subnet: write it like "
+                    + $"10.50.0.0/24{AddressText.Hint(subnet)}");
+        }
+
+        ConversionChoices choices = new(subnet, NetworkCommands.Pairs(parsed.GetValue(_options)));
+        BridgeImport import = new(network, choices, parsed.GetValue(_undo), parsed.GetValue(_apply));
+        return import.RunAsync(_context, parsed, _settings.Load(parsed), cancellation);
+    }
+
+    private async Task FromOverlayAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        Refuse(parsed, "is only for --from bridge", _options, _undo, _context.Json);
+        ImportSource source = ImportSource.All.Single(known => known.Word == parsed.GetValue(_from));
+        string old = parsed.GetValue(_network)
+            ?? throw new CliException($"name the old network, as in 'meshnet import --from {source.Word} demo'");
+        string name = parsed.GetValue(_name) ?? source.NewName(old);
+        ImportRequest request = new(source, old, name, parsed.GetValue(_subnet)!, parsed.GetValue(_disconnect));
+        using DockerClient docker = EngineClient.Open(_settings.Load(parsed).DockerSocket);
+        EngineAdapter engine = new(docker, TimeProvider.System);
+        await RunAsync(
+            engine, request, parsed.GetValue(_apply),
+            TerminalWriter.Unwrapped(parsed.InvocationConfiguration.Output), cancellation).ConfigureAwait(false);
     }
 
     private static async Task RunAsync(EngineAdapter engine, ImportRequest request, bool apply, TextWriter output, CancellationToken cancellation)

@@ -10,6 +10,7 @@ using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Features.HostSubnets;
+using MeshNet.Features.Import;
 using MeshNet.Features.Ingress;
 using MeshNet.Features.Paths;
 using MeshNet.Features.Policy;
@@ -43,6 +44,7 @@ public static class FeatureList
         ExposeFeature.Networks,
         ClientsFeature.Access,
         DriverFeature.Spoofing,
+        ImportFeature.Conversions,
     ];
 
     public static ImmutableArray<KernelDeclaration> Kernel =>

@@ -8,6 +8,7 @@ using MeshNet.Daemon.Control;
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Features;
+using MeshNet.Features.Import;
 using MeshNet.Hosting.Service;
 using MeshNet.Hosting.Underlay;
 using MeshNet.Protocol.Bootstrap;
@@ -80,6 +81,8 @@ public static class ProblemRegistry
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.
         new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing, DockerProblems.NetworkMissing]),
+        new(ImportProblems.Unfinished, [DockerProblems.NetworkNameTaken]) { IsPerSubject = true },
+        new(DockerProblems.NetworkNameTaken, [ConflictProblems.HostSubnet]) { IsPerSubject = true },
         new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
         new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
     ];

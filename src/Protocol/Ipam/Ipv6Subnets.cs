@@ -58,8 +58,11 @@ public sealed class Ipv6Subnets(MeshContext context)
     /// <param name="pool">Its IPv4 subnet and gateway.</param>
     /// <param name="gateway">The IPv6 gateway that Docker shows; null where there is none.</param>
     /// <param name="mtu">The requested MTU in bytes; 0 derives it from the underlay.</param>
+    /// <param name="yielding">A holder of hosts' subnets that does not count.</param>
     /// <returns>Null, or why there is none, as a sentence.</returns>
-    public string? Find(string? wanted, ProvisionalPool pool, IPAddress? gateway, int mtu, out Ipv6Subnet? subnet, WithheldMirrors? withheld = null)
+    public string? Find(
+        string? wanted, ProvisionalPool pool, IPAddress? gateway, int mtu, out Ipv6Subnet? subnet,
+        WithheldMirrors? withheld = null, string? yielding = null)
     {
         subnet = null;
         if (wanted is null)
@@ -67,7 +70,8 @@ public sealed class Ipv6Subnets(MeshContext context)
             return null;
         }
 
-        if ((Choose(wanted, out Ipv6Subnet chosen) ?? Error(chosen, pool, mtu) ?? Overlap(chosen, withheld)) is { } reason)
+        if ((Choose(wanted, out Ipv6Subnet chosen)
+            ?? Error(chosen, pool, mtu) ?? Overlap(chosen, withheld, yielding)) is { } reason)
         {
             return reason;
         }
@@ -167,7 +171,7 @@ public sealed class Ipv6Subnets(MeshContext context)
 
     /// <summary>Describes the mesh network or host subnet that overlaps this one, if any.</summary>
     /// <param name="withheld">Given while the network's name is unknown.</param>
-    public string? Overlap(Ipv6Subnet subnet, WithheldMirrors? withheld = null)
+    public string? Overlap(Ipv6Subnet subnet, WithheldMirrors? withheld = null, string? yielding = null)
     {
         foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
         {
@@ -179,7 +183,8 @@ public sealed class Ipv6Subnets(MeshContext context)
 
         foreach ((NodeId node, HostSubnetsRecord taken) in context.Table.Taken)
         {
-            if (taken.Ipv6.FirstOrDefault(other => other.Subnet.Overlaps(subnet)) is { Holder: { } holder } found)
+            IEnumerable<TakenIpv6Subnet> held = taken.Ipv6.Where(other => other.Holder != yielding);
+            if (held.FirstOrDefault(other => other.Subnet.Overlaps(subnet)) is { Holder: { } holder } found)
             {
                 return $"subnet {subnet} overlaps {found.Subnet} of {holder} on {context.Table.NameOf(node)}: choose another --subnet";
             }

@@ -56,10 +56,14 @@ public sealed class Subnets(MeshContext context)
     /// The error if a subnet overlaps a host's underlay address or local subnets. Other drivers may still use it: a macvlan network has the subnet of the link that
     /// it is on.
     /// </summary>
-    public string? Error(Block subnet) => OnHosts(subnet) is { } other ? $"subnet {subnet} overlaps {other.Description}: choose another --subnet" : null;
+    /// <param name="yielding">A holder that does not count.</param>
+    public string? Error(Block subnet, string? yielding = null) => OnHosts(subnet, yielding) is { } other
+        ? $"subnet {subnet} overlaps {other.Description}: choose another --subnet"
+        : null;
 
     /// <summary>The same for all subnets of a network.</summary>
-    public string? Error(NetworkSubnets subnets) => subnets.All.Select(Error).FirstOrDefault(error => error is not null);
+    public string? Error(NetworkSubnets subnets, string? yielding = null) =>
+        subnets.All.Select(subnet => Error(subnet, yielding)).FirstOrDefault(error => error is not null);
 
     /// <summary>Whether a subnet could be chosen automatically now, if this host owned it.</summary>
     public bool IsAvailable(Block subnet) => Automatic.MayChoose(subnet) && Obstacle(subnet) is null;
@@ -100,7 +104,7 @@ public sealed class Subnets(MeshContext context)
         ?? (context.Table.OpenOverlapping(subnet) is { } network ? new(network.Record.Ipv4Subnets.All.FirstOrDefault(subnet.Overlaps, subnet), network.Title) : null);
 
     /// <summary>A host's underlay address in the subnet, or else a local subnet of a host that overlaps it.</summary>
-    private SubnetObstacle? OnHosts(Block subnet)
+    private SubnetObstacle? OnHosts(Block subnet, string? yielding = null)
     {
         foreach ((NodeId node, NodeRecord record) in context.Table.Nodes)
         {
@@ -114,7 +118,7 @@ public sealed class Subnets(MeshContext context)
         {
             foreach (TakenSubnet other in taken.Subnets)
             {
-                if (other.Subnet.Overlaps(subnet))
+                if (other.Subnet.Overlaps(subnet) && other.Holder != yielding)
                 {
                     return new(other.Subnet, $"{other.Subnet} of {other.Holder} on {context.Table.NameOf(node)}");
                 }

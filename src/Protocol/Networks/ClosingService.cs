@@ -11,9 +11,9 @@ namespace MeshNet.Protocol.Networks;
 public sealed class ClosingService(MeshContext context, NetworkService networks, EndpointService endpoints, ExposeService exposures, EpochService epochs)
 {
     /// <returns>What keeps the network open; null if it is closing now.</returns>
-    public static string? TryClose(MeshContext context, NetworkView network, bool evictsClients = false)
+    public static string? TryClose(MeshContext context, NetworkView network, bool isDeliberate = false)
     {
-        if (NetworkUsers.Refusal(context, network, evictsClients) is { } refusal)
+        if (NetworkUsers.Refusal(context, network, isDeliberate) is { } refusal)
         {
             return refusal;
         }

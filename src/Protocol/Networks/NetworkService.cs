@@ -259,8 +259,12 @@ public sealed class NetworkService(
             return;
         }
 
-        string? ipv6Fault = ipv6.Find(asked.Ipv6, pool, gateway: null, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet);
-        if ((subnets.Error(pool.Subnets) ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } error)
+        // A host cannot have both the network and a bridge of its name, so that bridge may have the same subnets.
+        string bridge = TakenSubnet.HolderOf(asked.Name, "bridge");
+        string? ipv6Fault = ipv6.Find(
+            asked.Ipv6, pool, gateway: null, asked.DriverOptions.Mtu, out Ipv6Subnet? ipv6Subnet, yielding: bridge);
+        if ((subnets.Error(pool.Subnets, bridge)
+            ?? AuxiliaryAddresses.FindFault(pool, asked.Auxiliary) ?? ipv6Fault) is { } error)
         {
             pools.Drop(pool);
             context.Outbox.Refuse(request, error, RefusalCode.SubnetUnavailable);
@@ -285,7 +289,7 @@ public sealed class NetworkService(
             return;
         }
 
-        string? refusal = TryClose(network, evictsClients: true);
+        string? refusal = TryClose(network, isDeliberate: true);
         context.Outbox.Reply(request, refusal is null ? Acknowledged.Instance : new Refused(refusal, RefusalCode.InUse));
     }
 
@@ -417,14 +421,14 @@ public sealed class NetworkService(
         }
     });
 
-    private string? TryClose(NetworkView network, bool evictsClients = false)
+    private string? TryClose(NetworkView network, bool isDeliberate = false)
     {
         if (Uses.EndClaim(network.Id))
         {
             network = network with { Uses = network.Uses.Remove(context.Self) };
         }
 
-        string? refusal = ClosingService.TryClose(context, network, evictsClients);
+        string? refusal = ClosingService.TryClose(context, network, isDeliberate);
         if (refusal is null)
         {
             Handles.NoteRemoval(network.Id);

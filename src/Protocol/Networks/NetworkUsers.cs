@@ -6,12 +6,22 @@ internal static class NetworkUsers
     private const int NamedMax = 5;
 
     /// <summary>Null if nothing blocks it.</summary>
-    /// <param name="evictsClients">
-    /// WireGuard clients do not block it. Docker's removals must not set this: they are part of everyday commands, and
-    /// a client's key cannot be printed again.
+    /// <param name="isDeliberate">
+    /// Only containers block it. Docker's removals must not set this: they are part of everyday commands, a client's
+    /// key cannot be printed again, and no Compose file would create a kept network again.
     /// </param>
-    public static string? Refusal(MeshContext context, NetworkView network, bool evictsClients = false) =>
-        RefusalForContainers(context, network) ?? (evictsClients ? null : RefusalForClients(network));
+    public static string? Refusal(MeshContext context, NetworkView network, bool isDeliberate = false) =>
+        RefusalForContainers(context, network) ?? (isDeliberate ? null : RefusalWhileIdle(network));
+
+    private static string? RefusalWhileIdle(NetworkView network)
+    {
+        string name = network.Record.Name;
+        string command = ShellCommand.Of($"meshnet network rm {name}");
+        bool isKept = KeepLabel.IsIn(network.Record.Labels) && !network.NameLoses;
+        return RefusalForClients(network) ?? (isKept
+            ? $"network {name} has the label {KeepLabel.Name}. To remove it, run '{command}'"
+            : null);
+    }
 
     private static string? RefusalForClients(NetworkView network)
     {
@@ -49,9 +59,9 @@ internal static class NetworkUsers
             .Select(endpoint => endpoint.Owner).Union(network.Uses.Keys);
         string hosts = string.Join(", ", owners.Select(context.Table.NameOf).Order(StringComparer.Ordinal));
         string changed = $"network {name} cannot be changed ({string.Join("; ", differences.Take(NamedMax))})";
-        if (RefusalForContainers(context, network) is null && RefusalForClients(network) is { } clients)
+        if (RefusalForContainers(context, network) is null && RefusalWhileIdle(network) is { } kept)
         {
-            return $"{changed}, because the old {clients}, then repeat this command";
+            return $"{changed}, because the old {kept}, then repeat this command";
         }
 
         return RefusalForContainers(context, network) is { } users

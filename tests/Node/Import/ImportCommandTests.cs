@@ -62,6 +62,12 @@ public sealed class ImportCommandTests
     [InlineData("import --from mesh shop", "meshnet network ls")]
     [InlineData("import --from mesh shop --as Shop --disconnect", "a different name from the old one")]
     [InlineData("import --from swarm demo --as bridge", "choose another name for the new one with --as")]
+    [InlineData("import --from swarm", "name the old network")]
+    [InlineData("import --from swarm demo --undo", "--undo is only for --from bridge")]
+    [InlineData("import --from bridge --apply", "--apply needs a network's name")]
+    [InlineData("import --from bridge proxy --as other", "--as is not for a bridge")]
+    [InlineData("import --from bridge proxy --undo -o mtu=1400", "--opt does nothing with --undo")]
+    [InlineData("import --from bridge proxy --subnet 10.5.0.0", "is not an IPv4 subnet")]
     public async Task What_cannot_be_imported_is_refused_with_the_reason(string command, string reason)
     {
         await using FakeDaemon engine = Engine();

@@ -30,6 +30,16 @@ public sealed class Host_subnets_are_known
         Assert.Contains(use, _cluster.Ask<Refused>(0, new RequestPool(subnet, "", StateMachineCluster.NoOptions, V6: false)).Reason, StringComparison.Ordinal);
 
     [Fact]
+    public void A_bridge_does_not_keep_its_subnet_from_a_network_of_its_own_name()
+    {
+        Describe(2, ("10.8.0.0/24", "network proxy (driver bridge)"));
+        CreateNetwork create =
+            new("other", "10.8.0.0/24", false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions);
+        _cluster.Ask<Refused>(0, create);
+        _cluster.Ask<NetworkBound>(0, create with { Name = "proxy" });
+    }
+
+    [Fact]
     public void Automatic_subnets_pass_over_what_any_host_has()
     {
         Describe(2, [.. Enumerable.Range(0, 40).Where(number => number % 2 == 0).Select(number => ($"10.0.{number}.0/24", "interface wg0"))]);

@@ -27,6 +27,20 @@ public sealed class Networks_in_use_stay
     }
 
     [Fact]
+    public void A_kept_network_is_removed_only_by_the_meshs_own_command()
+    {
+        ImmutableSortedDictionary<string, string> none = StateMachineCluster.NoOptions;
+        CreateNetwork create = new("proxy", "", Internal: false, none.Add("meshnet.keep", "true"), none);
+        NetworkId proxy = _cluster.Ask<NetworkBound>(0, create).Network;
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        _cluster.Mirror(1, "proxy", proxy);
+
+        Refused refused = _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-proxy"));
+        Assert.EndsWith("run 'meshnet network rm proxy'", refused.Reason, StringComparison.Ordinal);
+        _cluster.Ask<Acknowledged>(2, new CloseNetwork("proxy"));
+    }
+
+    [Fact]
     public void Running_and_other_containers_are_told_apart()
     {
         Assert.IsType<EndpointBound>(_cluster.Run(0, _demo, "demo", "web"));

@@ -1,0 +1,39 @@
+using MeshNet.Contracts;
+
+namespace MeshNet.Docker.Import.Bridges;
+
+/// <summary>What a conversion asks of Docker and of the daemon.</summary>
+/// <exception cref="Actors.Docker.EngineException">From the calls to Docker.</exception>
+/// <exception cref="CliException">From the calls to the daemon.</exception>
+public interface IConversionHost
+{
+    Task<HostSurvey> SurveyAsync(CancellationToken cancellation);
+
+    Task<LocalNetwork?> FindNetworkAsync(string name, CancellationToken cancellation);
+
+    Task CreateBridgeAsync(LocalNetwork bridge, CancellationToken cancellation);
+
+    /// <summary>Removes a network from this host's Docker.</summary>
+    Task RemoveNetworkAsync(string id, CancellationToken cancellation);
+
+    Task StopAsync(string container, CancellationToken cancellation);
+
+    Task StartAsync(string container, CancellationToken cancellation);
+
+    Task ConnectAsync(string container, Attachment settings, CancellationToken cancellation);
+
+    Task DisconnectAsync(string container, string network, CancellationToken cancellation);
+
+    Task<MeshUsage> ReadMeshAsync(CancellationToken cancellation);
+
+    Task CreateMeshNetworkAsync(NetworkRequest network, CancellationToken cancellation);
+
+    Task RemoveMeshNetworkAsync(string name, CancellationToken cancellation);
+
+    Task ExposeAsync(ExposeRequest exposure, CancellationToken cancellation);
+
+    Task UnexposeAsync(string network, CancellationToken cancellation);
+
+    /// <summary>Waits a tenth of a second, between two looks at something that the daemon is about to do.</summary>
+    Task PauseAsync(CancellationToken cancellation);
+}

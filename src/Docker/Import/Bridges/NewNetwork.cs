@@ -1,0 +1,143 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Contracts;
+using MeshNet.Protocol.Networks;
+
+namespace MeshNet.Docker.Import.Bridges;
+
+/// <summary>Defines the mesh network that replaces a bridge.</summary>
+internal sealed class NewNetwork(
+    LocalNetwork bridge, ImmutableArray<HostContainer> containers, HostSurvey host, MeshUsage mesh, Findings findings)
+{
+    private const string DockerOption = "com.docker.";
+
+    /// <summary>An automatic /24 is at most half filled by one host, so that others can join.</summary>
+    private const int ContainersInDefaultSubnet = 126;
+
+    private const string LargeAutomaticSubnet = "0.0.0.0/20";
+    private const int EthernetMtu = 1500;
+
+    private IEnumerable<string> FixedAddresses =>
+        containers.SelectMany(container => container.On(bridge.Name)?.FixedAddresses ?? []);
+
+    /// <summary>The bridge's options that mean the same to a mesh network. Reports the others.</summary>
+    public static ImmutableSortedDictionary<string, string> OptionsOf(LocalNetwork bridge, Findings findings)
+    {
+        Dictionary<string, string> kept = new(StringComparer.Ordinal);
+        foreach ((string key, string value) in bridge.Options)
+        {
+            ImmutableSortedDictionary<string, string> alone = bridge.Options.Clear().Add(key, value);
+            if (key is "com.docker.network.enable_ipv4" or "com.docker.network.enable_ipv6"
+                || !key.StartsWith(DockerOption, StringComparison.Ordinal))
+            {
+                // The first two repeat the network's flags, and the bridge has ignored the others.
+                continue;
+            }
+
+            if (DriverOptionRules.Ignored(alone, bridge.Internal).Any())
+            {
+                findings.Warn("option-ignored", $"the option {key}={value} has no effect on a mesh network");
+            }
+            else if (DriverOptionRules.Check(alone, bridge.Internal) is { } refusal)
+            {
+                findings.Block("option-refused", $"{refusal}. Create the bridge again without that option");
+            }
+            else if (DriverOptions.Of(alone) is { Icc: false } or { Mtu: > 0 and < EthernetMtu })
+            {
+                kept.Add(key, value);
+            }
+        }
+
+        return kept.ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
+
+    /// <summary>The subnets that it keeps or that the user chose. A family without any gets an automatic one.</summary>
+    public ImmutableArray<EnginePool> ChoosePools(string chosen)
+    {
+        EnginePool[] ipv4 = [.. bridge.Pools.Where(pool => !Addressing.IsIpv6(pool.Subnet))];
+        EnginePool[] ipv6 = [.. bridge.Pools.Except(ipv4).Take(1)];
+        bool isChosen = chosen.Length > 0 && !(ipv4 is [var only] && only.Subnet == chosen);
+        if (isChosen)
+        {
+            ipv4 = [new(chosen, "", "", ImmutableSortedDictionary<string, string>.Empty)];
+        }
+
+        bool needsIpv4 = chosen.Length > 0 || FixedAddresses.Any(address => !Addressing.IsIpv6(address));
+        bool keepsIpv4 = Keeps(ipv4, needsIpv4, ipv4.Any(host.MayReuse));
+
+        // Docker takes the IPv6 subnets of new bridges from unique local addresses.
+        bool isAutomatic = !keepsIpv4 && ipv6.Any(pool => pool.Subnet.StartsWith("fd", StringComparison.Ordinal));
+        bool keepsIpv6 = Keeps(ipv6, FixedAddresses.Any(Addressing.IsIpv6), isAutomatic);
+        ImmutableArray<EnginePool> pools = [.. keepsIpv4 ? ipv4 : [], .. keepsIpv6 ? ipv6 : []];
+        foreach (EnginePool pool in pools.Where(pool => pool.Gateway.Length > 0))
+        {
+            string gateway = Addressing.GatewayOf(pool with { Gateway = "" });
+            if (gateway != pool.Gateway)
+            {
+                findings.Warn("gateway-changes", $"the gateway's address changes from {pool.Gateway} to {gateway}");
+            }
+        }
+
+        return [.. pools.Select(pool => pool with { Gateway = "" })];
+    }
+
+    public NetworkRequest Request(ImmutableArray<EnginePool> pools, ImmutableSortedDictionary<string, string> options)
+    {
+        EnginePool[] ipv4 = [.. pools.Where(pool => !Addressing.IsIpv6(pool.Subnet))];
+        bool isLarge = bridge.EnablesIpv4 && containers.Length > ContainersInDefaultSubnet;
+        return new(
+            bridge.Name,
+            ipv4.FirstOrDefault()?.Subnet ?? (isLarge ? LargeAutomaticSubnet : ""),
+            bridge.Internal,
+            bridge.Labels.SetItem(KeepLabel.Name, "true"),
+            options,
+            bridge.EnablesIpv6,
+            pools.Except(ipv4).FirstOrDefault()?.Subnet ?? "",
+            bridge.EnablesIpv4,
+            ipv4.Select(pool => pool.Range).FirstOrDefault(range => range.Length > 0, ""),
+            ipv4.SelectMany(pool => pool.Auxiliary).DistinctBy(one => one.Key).ToImmutableSortedDictionary())
+        {
+            FurtherSubnets = [.. ipv4.Skip(1).Select(pool => pool.Subnet)],
+        };
+    }
+
+    /// <summary>
+    /// What uses a part of a subnet. Bridges of this name do not count: they give way to the network.
+    /// </summary>
+    private string? UserOf(IPNetwork subnet)
+    {
+        IEnumerable<(string Subnet, string User)> used = mesh.Subnets.Where(row => row.Holder != bridge.Holder)
+            .Select(row => (row.Subnet, $"{row.Holder} on {row.Host}"))
+            .Concat(mesh.Networks.SelectMany(
+                other => JoinedNetwork.PoolsOf(other.Network),
+                (other, pool) => (pool.Subnet, $"mesh network {other.Network.Name}")));
+        return used.Where(one => Addressing.Overlap(subnet, IPNetwork.Parse(one.Subnet)))
+            .Select(one => $"{one.Subnet} of {one.User}").FirstOrDefault();
+    }
+
+    /// <param name="isNeeded">The user or a fixed address asks for them.</param>
+    /// <param name="mayBeReused">Docker, which does not know the mesh's subnets, may give them to a new bridge.</param>
+    private bool Keeps(EnginePool[] pools, bool isNeeded, bool mayBeReused)
+    {
+        string subnets = string.Join(", ", pools.Select(pool => pool.Subnet));
+        string? user =
+            pools.Select(pool => UserOf(IPNetwork.Parse(pool.Subnet))).FirstOrDefault(one => one is not null);
+        if (user is not null && isNeeded)
+        {
+            findings.Block(
+                "subnet-taken",
+                $"subnet {subnets} overlaps {user}: remove that, or choose another subnet and change the "
+                    + "fixed addresses");
+        }
+        else if (user is not null || (mayBeReused && !isNeeded))
+        {
+            string reason = user is null ? "Docker would give it to a new bridge" : $"it overlaps {user}";
+            findings.Warn(
+                "subnet-changes",
+                $"subnet {subnets} is replaced by an automatic one, because {reason}. Update settings that name it, "
+                    + "such as a list of trusted proxies");
+            return false;
+        }
+
+        return pools.Length > 0;
+    }
+}
