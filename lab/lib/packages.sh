@@ -10,6 +10,7 @@ lab_requirements() {
   cat <<'TXT'
 ip iproute2
 iptables iptables
+conntrack conntrack
 nft nftables
 curl curl
 jq jq
