@@ -169,6 +169,8 @@ run_side_by_side() {
 start_in_background() {
   (
     renice -n 19 -p "$BASHPID" >/dev/null
+    # At this priority on a busy machine, the test host may need more than the default 90 s to start.
+    export VSTEST_CONNECTION_TIMEOUT=900
     hang_minutes_max=$minutes_max progress_seconds=300 run_and_save_counts "$1"
   ) &
   background[$!]=$1
