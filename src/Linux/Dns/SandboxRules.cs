@@ -93,7 +93,7 @@ public sealed class SandboxRules : IDisposable
     }
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public bool AreInstalled() => NftablesTable.Names(_sandbox).Contains($"ip {Table}");
+    public bool AreInstalled() => NftablesTable.Exists($"ip {Table}", _sandbox);
 
     public void Remove() => NftablesTable.Delete($"ip {Table}", _sandbox);
 

@@ -92,7 +92,8 @@ internal sealed class NewLinkHold(RoutingNetlink host)
     public void Remove()
     {
         Array.ForEach(FindBridges(), bridge => _interlock.Detach(bridge.Index));
-        foreach (string table in NftablesTable.Names(host.Namespace).Intersect([PortsTable, BridgesTable]))
+        string[] tables = [PortsTable, BridgesTable];
+        foreach (string table in tables.Where(table => NftablesTable.Exists(table, host.Namespace)))
         {
             NftablesTable.Delete(table, host.Namespace);
         }
@@ -112,7 +113,7 @@ internal sealed class NewLinkHold(RoutingNetlink host)
     {
         Link[] bridges = FindBridges();
         int[] indexes = [.. bridges.Select(bridge => bridge.Index)];
-        if (_written.SequenceEqual(indexes) && NftablesTable.Names(host.Namespace).Contains(BridgesTable))
+        if (_written.SequenceEqual(indexes) && NftablesTable.Exists(BridgesTable, host.Namespace))
         {
             return;
         }

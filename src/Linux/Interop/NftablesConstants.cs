@@ -30,6 +30,7 @@ internal static class NftablesConstants
 
     public const ushort NFTA_GEN_ID = 1;
     public const ushort NFTA_TABLE_FLAGS = 2;
+    public const ushort NFTA_TABLE_USE = 3;
     public const ushort NFTA_CHAIN_NAME = 3;
     public const ushort NFTA_CHAIN_HOOK = 4;
     public const ushort NFTA_CHAIN_POLICY = 5;

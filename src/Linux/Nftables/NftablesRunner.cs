@@ -26,7 +26,7 @@ public static class NftablesRunner
         NftablesBatch batch = new();
 
         // Asking first pays off: a transaction that deletes anything takes ten times as long.
-        if (NftablesTable.Names(networkNamespace).Contains(table))
+        if (NftablesTable.Exists(table, networkNamespace))
         {
             batch.DeleteTable(TableName.Parse(table));
         }

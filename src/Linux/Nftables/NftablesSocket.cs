@@ -1,4 +1,5 @@
 using MeshNet.Linux.Namespaces;
+using Tmds.Linux;
 using static MeshNet.Linux.Interop.NftablesConstants;
 
 namespace MeshNet.Linux.Nftables;
@@ -45,6 +46,14 @@ internal sealed class NftablesSocket(NetworkNamespace? inside) : IDisposable
         return Dump(request, "list the nftables ruleset", only: null, allowsChanges: false);
     }
 
+    /// <returns>Null if there is no such table.</returns>
+    /// <exception cref="NftablesException">The kernel refused.</exception>
+    public AttributeTree? FindTable(TableName table) => Find(NFT_GETTABLE, table, chain: null);
+
+    /// <returns>Null if there is no such chain.</returns>
+    /// <exception cref="NftablesException">The kernel refused.</exception>
+    public AttributeTree? FindChain(TableName table, string chain) => Find(NFT_GETCHAIN, table, chain);
+
     /// <summary>Lists one kind of item in a table.</summary>
     /// <param name="set">The set whose elements are wanted.</param>
     /// <exception cref="NftablesException">The kernel refused.</exception>
@@ -65,7 +74,38 @@ internal sealed class NftablesSocket(NetworkNamespace? inside) : IDisposable
         return Dump(request, $"list table {table}", table, allowsChanges).ConvertAll(found => found.Item);
     }
 
-    /// <param name="only">The kernel does not filter tables and chains by table.</param>
+    private AttributeTree? Find(ushort type, TableName table, string? chain)
+    {
+        NetlinkWriter request = new();
+        using (table.Message(request, type))
+        {
+            if (chain is not null)
+            {
+                request.Attribute(NFTA_CHAIN_NAME, chain);
+            }
+        }
+
+        try
+        {
+            return _socket.Get<AttributeTree>(request, $"read table {table}", TryRead);
+        }
+        catch (NetlinkException refusal) when (refusal.Errno == LibC.ENOENT)
+        {
+            return null;
+        }
+        catch (Exception refusal) when (refusal is NetlinkException or InvalidDataException)
+        {
+            throw new NftablesException(refusal.Message, refusal);
+        }
+
+        static bool TryRead(in NetlinkMessage message, out AttributeTree item)
+        {
+            item = AttributeTree.Of(message);
+            return true;
+        }
+    }
+
+    /// <param name="only">The kernel does not filter chains by table.</param>
     private List<(TableName Table, AttributeTree Item)> Dump(
         NetlinkWriter request, string operation, TableName? only, bool allowsChanges)
     {

@@ -49,6 +49,14 @@ public sealed class NftablesTable(
         return [.. socket.ListAll(NftablesConstants.NFT_GETTABLE).Select(found => $"{found.Table}")];
     }
 
+    /// <param name="name">Family and name.</param>
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public static bool Exists(string name, NetworkNamespace inside)
+    {
+        using NftablesSocket socket = new(inside);
+        return socket.FindTable(TableName.Parse(name)) is not null;
+    }
+
     /// <summary>The table as it is; null when there is none.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public TableContents? Read() => TableContents.Read(_table, networkNamespace, (_, _) => true);
@@ -154,7 +162,7 @@ public sealed class NftablesTable(
     /// <returns>A description of the change; null if there was no such table.</returns>
     public string? Delete()
     {
-        if (!Names(networkNamespace).Contains(name))
+        if (!Exists(name, networkNamespace))
         {
             return null;
         }

@@ -11,22 +11,31 @@ internal sealed record TableListing(
     List<AttributeTree> Objects,
     List<(AttributeTree Set, List<SetElement> Elements)> Sets)
 {
+    /// <summary>A table with more chains is cheaper to read by a dump.</summary>
+    private const int ChainsByNameMax = 16;
+
     /// <param name="wantsElements">Selects among the named sets. The others are listed as empty.</param>
     /// <returns>Null if there is no such table.</returns>
     /// <exception cref="NftablesException">nftables cannot be queried, or the table is too large.</exception>
     public static TableListing? Read(NftablesSocket socket, TableName name, Func<string, SetLayout, bool> wantsElements)
     {
-        if (socket.List(NFT_GETTABLE, name) is not [AttributeTree table, ..])
+        if (socket.FindTable(name) is not { } table)
         {
             return null;
         }
 
+        List<AttributeTree> rules = List(NFT_GETRULE);
+        List<AttributeTree> objects = List(NFT_GETOBJ);
+        List<AttributeTree> sets = List(NFT_GETSET);
+
+        // The kernel counts a table's chains, sets, objects and flowtables in one number.
+        long chainCount = table[NFTA_TABLE_USE].Number - objects.Count - sets.Count;
         return new(
             table,
-            List(NFT_GETCHAIN),
-            List(NFT_GETRULE),
-            List(NFT_GETOBJ),
-            List(NFT_GETSET).ConvertAll(set => (set, Elements(set[NFTA_SET_NAME].Text, SetLayout.Of(set)))));
+            FindChains(socket, name, rules, chainCount) ?? List(NFT_GETCHAIN),
+            rules,
+            objects,
+            sets.ConvertAll(set => (set, Elements(set[NFTA_SET_NAME].Text, SetLayout.Of(set)))));
 
         List<SetElement> Elements(string set, SetLayout layout) => layout.IsAnonymous || wantsElements(set, layout)
             ? [.. List(NFT_GETSETELEM, set).SelectMany(SetElement.ReadAll)]
@@ -44,5 +53,22 @@ internal sealed record TableListing(
                 return [];
             }
         }
+    }
+
+    /// <summary>
+    /// Asks for the chains that the rules name. A dump has the chains of the whole family, and a host has a netdev
+    /// table for each egress list.
+    /// </summary>
+    /// <returns>Null if the table has further chains, or too many.</returns>
+    private static List<AttributeTree>? FindChains(
+        NftablesSocket socket, TableName table, List<AttributeTree> rules, long count)
+    {
+        string[] names = [.. rules.Select(rule => rule[NFTA_RULE_CHAIN].Text).Distinct()];
+        if (table.Family != NFPROTO_NETDEV || names.Length != count || count > ChainsByNameMax)
+        {
+            return null;
+        }
+
+        return [.. names.Select(name => socket.FindChain(table, name)).OfType<AttributeTree>()];
     }
 }

@@ -53,6 +53,6 @@ internal sealed class TunnelRelay(RoutingNetlink netlink, string device)
         }
 
         bool MayStillRelay() =>
-            plan is { KeepsUnknown: true, Addresses: null } && NftablesTable.Names(netlink.Namespace).Contains(Table);
+            plan is { KeepsUnknown: true, Addresses: null } && NftablesTable.Exists(Table, netlink.Namespace);
     }
 }

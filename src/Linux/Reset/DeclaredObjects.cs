@@ -66,7 +66,7 @@ public sealed class DeclaredObjects
 
     private void Remove(KernelDeclaration declared)
     {
-        if (declared.OnlyWithTable is { } table && !NftablesTable.Names(_netlink.Namespace).Contains(table))
+        if (declared.OnlyWithTable is { } table && !NftablesTable.Exists(table, _netlink.Namespace))
         {
             return;
         }
