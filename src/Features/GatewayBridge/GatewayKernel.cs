@@ -25,7 +25,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     /// <summary>The leases that the overlays' namespaces were last set up for, perhaps by a previous daemon.</summary>
     private GatewayLease[] _translated = [];
     private GatewayPlan? _last;
-    private bool _hasTables;
+    private GatewayPlan? _saved;
     private bool _isInstalled;
 
     public InheritedGateway Read()
@@ -100,6 +100,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
         result.TryEdit(KernelObject.Rules, OwnGatewayRules.BridgeTable, Table(OwnGatewayRules.BridgeTable, "").Delete);
         result.TryEdit(KernelObject.Rules, GatewayLinks.FullName, _forward.Delete);
         _last = null;
+        _saved = null;
         _isInstalled = false;
         if (result.Succeeded)
         {
@@ -116,7 +117,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     {
         KernelResult result = new();
         GatewayPlan? trusted = isIncremental && _last?.Ipv6 == plan.Ipv6 ? _last : null;
-        result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan));
+        GatewayPlan? saved = isIncremental ? _saved : null;
+        _saved = result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan, saved)) ? plan : null;
         int bridge = 0;
         if (result.Try(KernelObject.Bridge, GatewayLinks.Bridge, () => bridge = _devices.EnsureBridge(plan, result)))
         {
@@ -215,11 +217,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     /// <param name="trusted">A plan whose rules are assumed to be in place; null to compare with the kernel.</param>
     private void EnsureRules(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
     {
-        int faults = result.Faults.Count;
-        EnsureTable(OwnGatewayRules.Table, OwnGatewayRules.Body);
-        EnsureTable(OwnGatewayRules.Ipv6Table, OwnGatewayRules.Ipv6Body);
-        _hasTables = result.Faults.Count == faults;
-        if (_hasTables)
+        if (EnsureTables(plan, result))
         {
             DeleteStaleFlows(plan, result);
         }
@@ -243,15 +241,20 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
         result.Try(KernelObject.Setting, Sysctl.Root, () =>
             GatewaySwitches.Ensure(_host.Netlink, carriesIpv6: NeedsIpv6Forwarding(plan), result));
         _isInstalled = result.Succeeded;
+    }
 
-        void EnsureTable(string name, Func<GatewayPlan, string?> render)
+    private bool EnsureTables(GatewayPlan plan, KernelResult result)
+    {
+        bool isWritten = Ensure(OwnGatewayRules.Table, OwnGatewayRules.Body(plan), OwnGatewayRules.Elements);
+        if (OwnGatewayRules.Ipv6Body(plan) is { } ipv6)
         {
-            if (render(plan) is { } body)
-            {
-                NftablesTable table = Table(name, body);
-                result.TryEdit(KernelObject.Rules, name, () => trusted is null || !_hasTables ? table.Ensure() : render(trusted) == body ? null : table.Replace());
-            }
+            isWritten &= Ensure(OwnGatewayRules.Ipv6Table, ipv6, OwnGatewayRules.Ipv6Elements);
         }
+
+        return isWritten;
+
+        bool Ensure(string name, string body, Func<GatewayPlan, Dictionary<string, ImmutableSortedSet<string>>> sets) =>
+            result.TryEdit(KernelObject.Rules, name, () => Table(name, body).Ensure(sets(plan)));
     }
 
     /// <summary>

@@ -34,7 +34,8 @@ public sealed class LeaseDirectory(string path)
         File.Exists(FileOf(endpoint)) ? TryRead(FileOf(endpoint)) : default;
 
     /// <summary>Makes the directory hold exactly the plan's leases.</summary>
-    public void Write(GatewayPlan plan)
+    /// <param name="saved">A plan whose files are known to be there, and so are not read again.</param>
+    public void Write(GatewayPlan plan, GatewayPlan? saved = null)
     {
         Directory.CreateDirectory(path);
         HashSet<string> wanted = [.. plan.Leases.Keys.Select(FileOf)];
@@ -43,7 +44,8 @@ public sealed class LeaseDirectory(string path)
             File.Delete(file);
         }
 
-        foreach (GatewayLease lease in plan.Leases.Values)
+        IEnumerable<GatewayLease> known = saved?.Subnet == plan.Subnet ? saved.Leases.Values : [];
+        foreach (GatewayLease lease in plan.Leases.Values.Except(known))
         {
             string text = JsonSerializer.Serialize(ToFile(lease, plan.Subnet), LeaseJson.Default.LeaseFile);
             string file = FileOf(lease.Endpoint);

@@ -21,16 +21,18 @@ public sealed record NatLink(
            where nat is not null
            let port = host.Netlink.Links.Find(GatewayLinks.NameOf(endpoint))
            where port is not null
-           let plan = PlanOf(host, found.Subnet!.Value, port)
+           let plan = PlanOf(host, found.Subnet!.Value, port, nat)
            from inside in nat.Addresses
            where !inside.Own.IsIpv6 || plan.Ipv6 is not null
            let outside = plan.OutsideOf(found.Lease!, inside)
            select new NatLink(found.Lease!, nat, port, inside, outside.Own, outside.Gateway),
     ];
 
-    private static GatewayPlan PlanOf(GatewayHost host, Block subnet, Link port)
+    private static GatewayPlan PlanOf(GatewayHost host, Block subnet, Link port, NatEndpoint nat)
     {
-        InterfaceAddress? ipv6 = host.Netlink.Addresses.List().FirstOrDefault(own => own.LinkIndex == port.MasterIndex
+        // To list addresses, the kernel walks all links of the host.
+        IReadOnlyList<InterfaceAddress> addresses = nat.Ipv6Address is null ? [] : host.Netlink.Addresses.List();
+        InterfaceAddress? ipv6 = addresses.FirstOrDefault(own => own.LinkIndex == port.MasterIndex
             && own.Address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false });
         return new(subnet, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty)
         {

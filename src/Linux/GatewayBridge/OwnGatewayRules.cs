@@ -1,8 +1,8 @@
-using System.Text;
+using MeshNet.Linux.Nftables;
 
 namespace MeshNet.Linux.GatewayBridge;
 
-/// <summary>Renders the gateway bridge's nftables rules: one table per address family, replaced as a whole.</summary>
+/// <summary>Renders the gateway bridge's nftables rules: a table for each family, with the ports in maps.</summary>
 public static class OwnGatewayRules
 {
     /// <summary>nftables' family and name of the table.</summary>
@@ -15,6 +15,9 @@ public static class OwnGatewayRules
     public const string BridgeTable = $"bridge {GatewayLinks.FullName}";
 
     private const string Bridge = GatewayLinks.Bridge;
+    private const string OnAll = "ports";
+    private const string OnAddress = "ports_by_address";
+    private const string PortsOnly = "ports_only";
 
     /// <summary>
     /// Rules for Docker's FORWARD chain. RETURN leaves traffic to Docker's bridges to Docker, which preserves its isolation. Traffic to our containers is
@@ -31,12 +34,33 @@ public static class OwnGatewayRules
         $"-o {Bridge} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT",
     ];
 
-    public static string Body(GatewayPlan plan) => Body(new("ip", plan.Subnet.ToString(), "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address)), plan);
+    public static string Body(GatewayPlan plan) => Body(Ipv4Of(plan));
 
     /// <returns>Null if the bridge has no IPv6.</returns>
-    public static string? Ipv6Body(GatewayPlan plan) => plan.Ipv6 is { } ipv6 ? Body(new("ip6", ipv6.ToString(), "::1", "ip6 daddr != ::1 ", plan.Ipv6Of), plan) : null;
+    public static string? Ipv6Body(GatewayPlan plan) => plan.Ipv6 is null ? null : Body(Ipv6Of(plan));
 
-    private static string Body(Family family, GatewayPlan plan) => string.Create(CultureInfo.InvariantCulture, $$"""
+    public static Dictionary<string, ImmutableSortedSet<string>> Elements(GatewayPlan plan) =>
+        Elements(Ipv4Of(plan), [.. plan.Leases.Values]);
+
+    public static Dictionary<string, ImmutableSortedSet<string>> Ipv6Elements(GatewayPlan plan) =>
+        Elements(Ipv6Of(plan), [.. plan.Leases.Values.Where(plan.HasIpv6)]);
+
+    private static Family Ipv4Of(GatewayPlan plan) =>
+        new("ip", $"{plan.Subnet}", "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address));
+
+    private static Family Ipv6Of(GatewayPlan plan) =>
+        new("ip6", $"{plan.Ipv6}", "::1", "ip6 daddr != ::1 ", plan.Ipv6Of);
+
+    private static string Body(Family family) => string.Create(CultureInfo.InvariantCulture, $$"""
+        map {{OnAll}} {
+            type inet_proto . inet_service : {{family.Type}} . inet_service
+        }
+        map {{OnAddress}} {
+            type {{family.Type}} . inet_proto . inet_service : {{family.Type}} . inet_service
+        }
+        set {{PortsOnly}} {
+            type {{family.Type}}
+        }
         # route_localnet lets replies reach the host's loopback. Containers must not address it themselves.
         chain guard {
             type filter hook prerouting priority raw; policy accept;
@@ -44,7 +68,8 @@ public static class OwnGatewayRules
         }
         chain published {
             {{family.Word}} daddr {{family.Transit.Hosts}} return
-        {{Published(family, plan)}}
+            {{family.Dnat}} {{family.Word}} daddr . meta l4proto . th dport map @{{OnAddress}}
+            {{family.Dnat}} meta l4proto . th dport map @{{OnAll}}
         }
         {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
         chain prerouting {
@@ -61,7 +86,8 @@ public static class OwnGatewayRules
             {{family.Word}} saddr {{family.Subnet}} oifname != "{{Bridge}}" masquerade
             # A container cannot reply to the host's loopback address.
             {{family.Word}} saddr {{family.Loopback}} oifname "{{Bridge}}" masquerade
-        {{PortsOnly(family, plan)}}
+            # A container with another default route replies here only to a source in the bridge's subnet.
+            {{family.Word}} daddr @{{PortsOnly}} oifname "{{Bridge}}" ct status dnat masquerade
         }
         chain forward {
             type filter hook forward priority filter; policy accept;
@@ -72,26 +98,25 @@ public static class OwnGatewayRules
 
         """);
 
-    /// <summary>Masquerades DNAT traffic to containers with another default route: their replies return here only for a source in the bridge's subnet.</summary>
-    private static string PortsOnly(Family family, GatewayPlan plan) => string.Concat(plan.Leases.Values
-        .Where(lease => lease.Kind is ProcessLease { Role: LeaseRole.PortsOnly })
-        .Select(lease =>
-            $"        {family.Word} daddr {family.AddressOf(lease)} oifname \"{Bridge}\" ct status dnat masquerade\n"));
-
-    private static string Published(Family family, GatewayPlan plan)
+    private static Dictionary<string, ImmutableSortedSet<string>> Elements(Family family, GatewayLease[] leases)
     {
-        StringBuilder text = new();
-        foreach (GatewayLease lease in plan.Leases.Values.Where(one => family.Word == "ip" || plan.HasIpv6(one)))
+        IEnumerable<(bool IsOnAll, string Key, string Target)> ports =
+            from lease in leases
+            let container = family.AddressOf(lease)
+            from port in lease.Ports
+            where port.HostAddress is null || port.HostAddress.AddressFamily == container.AddressFamily
+            let address = port.IsOnAll ? "" : $"{new IPAddress(port.HostAddress!.GetAddressBytes())} . "
+            select (port.IsOnAll, $"{address}{port.Protocol} . {port.HostPort}", $"{container} . {port.ContainerPort}");
+        ILookup<bool, string> byIsOnAll =
+            ports.DistinctBy(port => port.Key).ToLookup(port => port.IsOnAll, port => $"{port.Key} : {port.Target}");
+        IEnumerable<GatewayLease> portsOnly =
+            leases.Where(one => one.Kind is ProcessLease { Role: LeaseRole.PortsOnly });
+        return new()
         {
-            foreach (PublishedPort port in lease.Ports.Where(port => port.HostAddress is null || port.HostAddress.AddressFamily == family.AddressOf(lease).AddressFamily))
-            {
-                string on = port.IsOnAll ? "" : $"{family.Word} daddr {port.HostAddress} ";
-                IPEndPoint container = new(family.AddressOf(lease), port.ContainerPort);
-                text.Append(CultureInfo.InvariantCulture, $"        {on}{port.Protocol} dport {port.HostPort} dnat to {container}\n");
-            }
-        }
-
-        return text.ToString();
+            [OnAll] = NftablesTable.Elements(byIsOnAll[true]),
+            [OnAddress] = NftablesTable.Elements(byIsOnAll[false]),
+            [PortsOnly] = NftablesTable.Elements(portsOnly.Select(family.AddressOf)),
+        };
     }
 
     /// <param name="Word">What nftables calls the family in a rule.</param>
@@ -99,5 +124,10 @@ public static class OwnGatewayRules
     private sealed record Family(string Word, string Subnet, string Loopback, string Elsewhere, Func<GatewayLease, IPAddress> AddressOf)
     {
         public TransitAddresses Transit => Word == "ip" ? TransitAddresses.V4 : TransitAddresses.V6;
+
+        public string Type => Word == "ip" ? "ipv4_addr" : "ipv6_addr";
+
+        /// <summary>Before nftables 1.0, a map gives both an address and a port only in this spelling.</summary>
+        public string Dnat => $"meta l4proto {{ tcp, udp, sctp }} dnat {Word} addr . port to";
     }
 }

@@ -15,7 +15,10 @@ public sealed class OldestLibrariesTests(DockerLab lab) : LabTest(lab)
             _ = (await Node1.Docker(
                 "run", "-d", "--name", "server", "--network", "demo", "--network-alias", "web", "--label", "meshnet.allow=tcp/80", "--label", "meshnet.ingress=8080:80",
                 "lab", "sh", "-c", "echo hello >/tmp/index.html; httpd -p 81 -h /tmp; exec httpd -f -h /tmp")).Output;
-            await Node1.RunIdle("near", "--network", "none", "--label", "meshnet.network=demo");
+            await Node1.RunIdle(
+                "near", "--network", "none", "--label", "meshnet.network=demo", "--label", "meshnet.publish=8081:80");
+            _ = (await Node1.In("near", "httpd", "-h", "/var/www")).Output;
+            await Eventually.Prints("-p", () => Lab.Outside("curl", "-m", "2", $"{Node1.Address}:8081"), _ => true);
             await Node2.RunIdle("far", "--network", "demo");
 
             await Eventually.Prints("the virtual IP", () => Node1.In("near", "curl", "-s", "-4", "-m", "2", "web"), text => text == "hello");
