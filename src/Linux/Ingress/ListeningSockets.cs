@@ -2,7 +2,7 @@ using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Linux.Ingress;
 
-/// <summary>Reads from /proc where the servers of a network namespace listen.</summary>
+/// <summary>Reads where the servers of a network namespace listen.</summary>
 public static class ListeningSockets
 {
     /// <summary>In /proc/net, the state of a listening TCP socket.</summary>
@@ -13,10 +13,19 @@ public static class ListeningSockets
 
     /// <param name="protocol">"tcp" or "udp".</param>
     /// <exception cref="IOException">The process has ended meanwhile.</exception>
-    public static ImmutableArray<IPEndPoint> Of(int processId, string protocol) => Read($"{processId}", protocol);
+    public static ImmutableArray<IPEndPoint> Of(int processId, string protocol)
+    {
+        if (!File.Exists($"/proc/{processId}/net/{protocol}"))
+        {
+            return [];
+        }
+
+        using NetworkNamespace inside = NetworkNamespace.OpenOfProcess(processId);
+        return Of(inside, protocol);
+    }
 
     public static ImmutableArray<IPEndPoint> Of(NetworkNamespace inside, string protocol) =>
-        inside.Run(() => Read("thread-self", protocol));
+        inside.Run(() => (protocol == "tcp" ? TcpListeners.TryList() : null) ?? ReadProc(protocol));
 
     /// <summary>Says why clients cannot reach any of some ports, and where the container listens instead.</summary>
     /// <param name="sockets">The container's sockets of the ports' protocol.</param>
@@ -53,9 +62,9 @@ public static class ListeningSockets
     /// <summary>False for the sockets that Docker and MeshNet open in a container for DNS.</summary>
     public static bool IsServer(IPEndPoint socket) => socket.Address.GetAddressBytes() is not [127, 0, 0, 11 or 12];
 
-    private static ImmutableArray<IPEndPoint> Read(string process, string protocol)
+    private static ImmutableArray<IPEndPoint> ReadProc(string protocol)
     {
-        string[] files = [$"/proc/{process}/net/{protocol}", $"/proc/{process}/net/{protocol}6"];
+        string[] files = [$"/proc/thread-self/net/{protocol}", $"/proc/thread-self/net/{protocol}6"];
         return [.. files.Where(File.Exists).SelectMany(file => Parse(File.ReadLines(file), protocol))];
     }
 

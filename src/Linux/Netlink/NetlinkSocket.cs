@@ -29,6 +29,9 @@ public sealed class NetlinkSocket : IDisposable
     /// <summary>Opens a generic netlink socket in the calling thread's network namespace.</summary>
     internal static NetlinkSocket OpenGeneric() => new(NetlinkTransport.Open(NETLINK_GENERIC));
 
+    /// <summary>Opens a socket to sock_diag in the calling thread's network namespace.</summary>
+    internal static NetlinkSocket OpenSocketDiagnostics() => new(NetlinkTransport.Open(NETLINK_SOCK_DIAG));
+
     /// <summary>Opens a socket in another network namespace.</summary>
     public static NetlinkSocket Open(NetworkNamespace networkNamespace)
     {

@@ -24,6 +24,20 @@ public sealed class ListeningSocketsFuzzTests
         }
     }
 
+    [Fact]
+    public void A_message_of_sock_diag_gives_its_listener_and_a_damaged_one_throws_nothing()
+    {
+        byte[] sound = [2, 10, 0, 0, 0, 80, 0, 0, 172, 18, 0, 2, .. new byte[60]];
+        Assert.Equal("172.18.0.2:80", $"{Read(sound)}");
+        foreach (Random random in Fuzz.Rounds())
+        {
+            Fuzz.Feed(Fuzz.Damage(random, sound), bytes => Read(bytes));
+        }
+    }
+
+    private static IPEndPoint? Read(byte[] payload) =>
+        TcpListeners.TryRead(new(new() { Type = 20 }, payload), out IPEndPoint? listener) ? listener : null;
+
     private static string Parse(byte[] text) =>
         string.Join(' ', ListeningSockets.Parse(Encoding.ASCII.GetString(text).Split('\n'), "tcp"));
 }
