@@ -28,6 +28,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     private readonly SplitMix64 _jitter = new SplitMix64(0).Child(Context.Self.Path.Name);
     private bool _hasRun;
     private int _failures;
+    private uint _intervals;
     private Problem? _stalled;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>. Null for a child whose parent answers that and passes the views on.</param>
@@ -53,6 +54,9 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
     /// <summary>What is being retried. Only a pass that compares everything clears a fault.</summary>
     protected ImmutableArray<KernelFault> Faults { get; private set; } = [];
+
+    /// <summary>False in a pass that need not read the objects of a container that has not changed.</summary>
+    protected bool ComparesAll { get; private set; }
 
     /// <summary>The name of this part in messages.</summary>
     protected abstract string Title { get; }
@@ -156,6 +160,9 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
             return new();
         }
 
+        _intervals += pass == Pass.Periodic ? 1u : 0;
+        bool isComparisonDue = pass == Pass.Periodic && _intervals % _options.IntervalsPerComparison == 0;
+        ComparesAll = isComparisonDue || pass == Pass.Resync || !Faults.IsEmpty;
         TDesired? desired = Desire();
         KernelResult result = desired is not null ? Converge(desired, pass)
             : Applied is not null || !_hasRun || (pass != Pass.Change && !Faults.IsEmpty) ? Record(Remove(), isComplete: true)
@@ -289,6 +296,9 @@ public enum Pass
 public sealed record ReconcilerOptions(string Part, TimeSpan Interval)
 {
     public BackOff Retry { get; init; } = new(TimeSpan.FromSeconds(1), Interval);
+
+    /// <summary>Every how many periodic passes a part compares the objects of all its containers.</summary>
+    public uint IntervalsPerComparison { get; init; } = 1;
 
     /// <summary>From <see cref="KernelChanged"/> to the resync: the kernel's events come in bursts.</summary>
     public TimeSpan Debounce { get; init; }

@@ -104,6 +104,9 @@ public interface ISandboxReader : IBlockingAdapter
     /// <returns>Null if there is no such namespace, yet or any more.</returns>
     SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints);
 
+    /// <summary>The indexes of all links that <see cref="FindLinks"/> can return for some container.</summary>
+    IEnumerable<int> ListLinks();
+
     /// <returns>The id of the container whose process is in the namespace; null if there is none.</returns>
     string? FindContainerId(string sandboxPath);
 

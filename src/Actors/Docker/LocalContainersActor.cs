@@ -13,6 +13,9 @@ namespace MeshNet.Actors.Docker;
 /// </summary>
 public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 {
+    /// <summary>A container can change its own interfaces, so every fourth pass reads all that have rules.</summary>
+    private const uint IntervalsPerReading = 4;
+
     /// <summary>Not every change within a container causes an event on the host.</summary>
     private static readonly TimeSpan s_recheckDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -28,11 +31,15 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     /// <summary>The endpoints of each container whose process is being searched for, by container id.</summary>
     private readonly Dictionary<string, ImmutableArray<EndpointId>> _searches = [];
+
+    /// <summary>The ids of the containers whose links have just changed, and may do so again.</summary>
+    private readonly HashSet<string> _changing = [];
     private ContainerTable _listed = ContainerTable.Empty;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;
     private IDisposable? _watch;
     private bool _hasChanged = true;
+    private uint _intervals;
 
     public LocalContainersActor(
         ISandboxReader reader, ISandboxMemory saved, IContainerProcesses processes, IDurableStore store, IActorRef mesh)
@@ -173,6 +180,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             && _current.All.Any(one => one.Id == happened.ContainerId && one.NeedsRules))
         {
             bool isJoin = happened is { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver };
+            _changing.Add(happened.ContainerId);
             Coalesce(isJoin ? Pass.Change : Pass.Resync);
         }
     }
@@ -242,11 +250,14 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
         FindLabels();
         bool isUrgent = IsUrgent;
+        string[] changing = pass == Pass.Change ? [] : [.. _changing];
+        _changing.ExceptWith(changing);
         foreach (LocalContainer container in _current.All)
         {
             bool isDue = pass == Pass.Change
                 ? (container.IsStarting && isUrgent) || (container.NeedsRules && container.Links is null)
-                : container.IsStarting || container.NeedsRules || container.Links is null
+                : container.IsStarting || container.Links is null
+                    || (container.NeedsRules && changing.Contains(container.Id))
                     || container.Links is { GatewayLink: not null, GatewayAddresses: [] };
             foreach (TrackedEndpoint endpoint in container.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
             {
@@ -260,6 +271,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             }
         }
 
+        ReadRestricted(pass);
         FindLabels();
         SaveLabels();
         if (_hasChanged)
@@ -268,6 +280,39 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             _saved.KeepOnly(_endpoints);
             Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All });
             RecheckSoon();
+        }
+    }
+
+    /// <summary>Reads the containers that have rules, in their turn or if one of them may have a new link.</summary>
+    private void ReadRestricted(Pass pass)
+    {
+        _intervals += pass == Pass.Periodic ? 1u : 0;
+        bool isDue = pass == Pass.Periodic && _intervals % IntervalsPerReading == 0;
+        if (pass == Pass.Change || !_current.All.Any(one => one.NeedsRules) || !(isDue || HasUnknownLink()))
+        {
+            return;
+        }
+
+        foreach (LocalContainer container in _current.All.Where(one => one.NeedsRules))
+        {
+            foreach (TrackedEndpoint endpoint in container.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
+            {
+                ReadSandbox(endpoint, container);
+            }
+        }
+    }
+
+    private bool HasUnknownLink()
+    {
+        IEnumerable<int> known = _endpoints.All.SelectMany(one => one.Links?.Links ?? []).Select(link => link.Index);
+        try
+        {
+            return _sandboxes.ListLinks().Except(known).Any();
+        }
+        catch (IOException refusal)
+        {
+            _log.Debug("the host's links cannot be listed: {0}", refusal.Message);
+            return true;
         }
     }
 
@@ -351,7 +396,12 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         // A list needs only the link, which comes first. Watching needs its address.
         bool lacksAddress = endpoint is { Labels.IsWatched: true, Links: { GatewayLink: { }, GatewayAddresses: [] } };
         endpoint.IsStarting &= endpoint.Links is { } links ? !links.HasGateway || lacksAddress : !endpoint.HasExited;
-        _hasChanged |= before != (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
+        if (before != (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId))
+        {
+            _hasChanged = true;
+            _changing.Add(endpoint.ContainerId);
+        }
+
         if (endpoint.IsStarting || endpoint.IsClosed)
         {
             RecheckSoon();

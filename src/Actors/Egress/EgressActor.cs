@@ -21,6 +21,9 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
     private static readonly TimeSpan s_startDelay = TimeSpan.FromMilliseconds(50);
 
+    private static readonly ReconcilerOptions s_options =
+        new("egress-lists", TimeSpan.FromSeconds(5)) { FollowsFirewall = true, IntervalsPerComparison = 4 };
+
     private readonly IEgressKernel _kernel;
     private readonly EgressSettings _settings;
     private readonly MeshNodeParts _parts;
@@ -38,7 +41,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private long _starts;
 
     public EgressActor(IEgressKernel kernel, EgressSettings settings, MeshNodeParts parts)
-        : base(new("egress-lists", TimeSpan.FromSeconds(5)) { FollowsFirewall = true }, parts.Mesh)
+        : base(s_options, parts.Mesh)
     {
         _kernel = kernel;
         _settings = settings;
@@ -85,7 +88,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         !ReferenceEquals(former.Attributes, view.Attributes) || !HostPaths.AreSame(former, view)
         || former.Edges != view.Edges;
 
-    protected override KernelResult Apply(EgressPlan desired) => _kernel.Reconcile(desired);
+    protected override KernelResult Apply(EgressPlan desired) => _kernel.Reconcile(desired, ComparesAll);
 
     protected override KernelResult Remove() => _kernel.Remove();
 

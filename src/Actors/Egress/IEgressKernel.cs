@@ -29,7 +29,8 @@ public interface IEgressKernel : IBlockingAdapter
     IReadOnlyCollection<LearnedAddress> LearnedBy(int link);
 
     /// <summary>A link that the plan does not mention keeps its rules for as long as it exists.</summary>
-    KernelResult Reconcile(EgressPlan plan);
+    /// <param name="comparesAll">False leaves unread the rules of each link whose list has not changed.</param>
+    KernelResult Reconcile(EgressPlan plan, bool comparesAll);
 
     KernelResult Remove();
 }

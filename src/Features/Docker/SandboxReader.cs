@@ -22,6 +22,8 @@ internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
         return WithNatLinks(own, NatLink.Of(host, endpoints));
     }
 
+    public IEnumerable<int> ListLinks() => EgressLinks.List(host.Netlink);
+
     public string? FindContainerId(string sandboxPath)
     {
         using NetworkNamespace? sandbox = Open(sandboxPath);

@@ -25,7 +25,7 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _rules.LearnedBy(link);
 
-    public KernelResult Reconcile(EgressPlan plan) => _rules.Ensure(plan);
+    public KernelResult Reconcile(EgressPlan plan, bool comparesAll) => _rules.Ensure(plan, comparesAll);
 
     public KernelResult Remove() => _rules.Remove();
 

@@ -3,6 +3,7 @@ using MeshNet.Actors.Firewall;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Docker.Engine;
 using MeshNet.Features.Bridges;
+using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.GatewayBridge;
@@ -29,7 +30,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
 
     public string ReadLayout() => string.Join('\n', IptablesBackends.InUse(host)
         .SelectMany(iptables => iptables.Rules(Filter, ForwardChain) ?? [])
-        .Concat(NftablesTable.Names(host.Namespace).Where(table => table.Contains(" meshnet_", StringComparison.Ordinal))));
+        .Concat(NftablesTable.Names(host.Namespace).Where(IsOfLayout)));
 
     public Task RefreshAsync(LocalContainers containers) =>
         RefreshAsync((id, _) => Task.FromResult(containers.ProcessOf(id)));
@@ -99,6 +100,10 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
             NotForwarding = [.. links.Where(link => !GatewaySwitches.IsForwarding(host.Namespace, link))],
         };
     }
+
+    /// <summary>A change of the layout resyncs every part, which a container's start or stop must not cause.</summary>
+    private static bool IsOfLayout(string table) =>
+        table.Contains(" meshnet_", StringComparison.Ordinal) && !EgressHost.IsOfContainers(table);
 
     private long ReadConntrack(string name) =>
         long.Parse(Sysctl.Read(host.Namespace, $"netfilter/nf_conntrack_{name}") ?? "0", CultureInfo.InvariantCulture);

@@ -18,6 +18,11 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
     /// <summary>Whether the iptables chain may exist; null until the kernel has been asked.</summary>
     private bool? _hasChain;
 
+    /// <summary>Whether a table comes and goes with containers. Each pass finds out if such a one is missing.</summary>
+    public static bool IsOfContainers(string table) =>
+        table is NewLinkHold.PortsTable or NewLinkHold.BridgesTable
+        || table.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal);
+
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => (_links.List(), _hold.IsActive());
 
@@ -35,7 +40,8 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _links.LearnedBy(link);
 
     /// <summary>What comes and goes with containers is no drift, and is not reported as an edit.</summary>
-    public KernelResult Ensure(EgressPlan plan)
+    /// <param name="comparesAll">False leaves unread the rules of each link whose list has not changed.</param>
+    public KernelResult Ensure(EgressPlan plan, bool comparesAll = true)
     {
         KernelResult result = new();
         result.Try(KernelObject.Entry, ExitRules.Table, () => EnsureExits(plan, result));
@@ -45,6 +51,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
             Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
             bool wasHolding = _hold.IsActive();
             bool areAllFiltered = true;
+            _links.BeginPass(comparesAll);
             foreach (FilteredLink filtered in _links.NewFirst(plan))
             {
                 bool isFiltered = _links.Ensure(filtered, plan, result);
@@ -92,7 +99,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
         return result;
     }
 
-    private bool HasExitTable() => NftablesTable.Names(host.Namespace).Contains(ExitRules.Table);
+    private bool HasExitTable() => NftablesTable.Exists(ExitRules.Table, host.Namespace);
 
     private void Apply(KernelResult result, params ImmutableArray<(string, string?)> tables) =>
         PlanDiffer.Apply(host.Netlink, result, new() { Tables = tables });

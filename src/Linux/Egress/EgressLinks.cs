@@ -45,6 +45,23 @@ public static class EgressLinks
         };
     }
 
+    /// <summary>The indexes of the gateway bridges' ports and of the ingress links.</summary>
+    public static int[] List(RoutingNetlink host)
+    {
+        IReadOnlyList<Link> links = host.Links.List();
+        HashSet<int?> bridges =
+        [
+            .. links.Where(link => link.Name is EngineGateway.NetworkName or GatewayLinks.Bridge)
+                .Select(link => link.Index),
+        ];
+        return
+        [
+            .. from link in links
+               where bridges.Contains(link.MasterIndex) || OverlayNames.IsOurs(link, OverlayNames.IngressPrefix)
+               select link.Index,
+        ];
+    }
+
     /// <summary>A public IPv4 subnet is shared with a provider's other customers, but an IPv6 one is a LAN.</summary>
     public static ImmutableArray<IPNetwork> LocalRanges(RoutingNetlink host)
     {

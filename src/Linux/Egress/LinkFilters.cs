@@ -18,8 +18,14 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     /// <summary>The inputs from which each link's table was last written, and the kernel's listing of it.</summary>
     private readonly Dictionary<int, (FilteredLink Link, EgressSite Site, string? Structure)> _written = [];
 
+    /// <summary>The inputs of each link's last comparison, unless that failed or a lookup has followed.</summary>
+    private readonly Dictionary<int, (FilteredLink Link, EgressSite Site)> _compared = [];
+
     private readonly Dictionary<int, Learned> _learned = [];
     private readonly Dictionary<string, Learned> _byContainer = [];
+
+    /// <summary>That of the host's ruleset before all links were last compared.</summary>
+    private uint? _generation;
 
     private TimeSpan Now => clock.GetElapsedTime(0);
 
@@ -50,6 +56,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         NftablesBatch batch = new();
         foreach (int sibling in _written.Keys.Where(one => _learned[one] == learned))
         {
+            _compared.Remove(sibling);
             NameSets.Edit(_written[sibling].Link, added, batch.AddElements);
             batch.AddElements(TableName.Parse($"{LinkRules.TablePrefix}{sibling}"), LearnedAliases.Set, aliases);
         }
@@ -59,14 +66,16 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 
     /// <summary>The links that have a table, or had one before a flush.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public ImmutableArray<int> List() =>
-    [
-        .. NftablesTable.Names(host.Namespace)
-            .Where(name => name.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal))
-            .Select(name => int.TryParse(name.AsSpan(LinkRules.TablePrefix.Length), out int index) ? index : 0)
-            .Where(index => index > 0)
-            .Union(_written.Keys),
-    ];
+    public ImmutableArray<int> List() => [.. ListTables().Union(_written.Keys)];
+
+    /// <summary>Chooses the links that <see cref="Ensure"/> must read although their list is unchanged.</summary>
+    /// <param name="comparesAll">False chooses only those whose table is gone.</param>
+    /// <exception cref="IOException">nftables cannot be queried.</exception>
+    public void BeginPass(bool comparesAll)
+    {
+        HashSet<int> trusted = [.. comparesAll ? FindUntouched() : ListTables()];
+        Array.ForEach([.. _compared.Keys.Except(trusted)], link => _compared.Remove(link));
+    }
 
     /// <summary>Links that have no table yet come first, because their containers are waiting.</summary>
     public IEnumerable<FilteredLink> NewFirst(EgressPlan plan) =>
@@ -76,6 +85,12 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     public bool Ensure(FilteredLink filtered, EgressPlan plan, KernelResult result)
     {
         ContainerLink link = filtered.Link;
+        if (_compared.GetValueOrDefault(link.Index) == (filtered, plan.Site))
+        {
+            return true;
+        }
+
+        _compared.Remove(link.Index);
         KernelResult own = new();
         bool isWritten = own.TryEdit(KernelObject.Rules, link.Name, () => EnsureTable(filtered, plan));
         try
@@ -92,6 +107,11 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         catch (IOException refusal)
         {
             own.Failed(KernelObject.Setting, EgressProblems.NoInterlock.Raise("", refusal.Message));
+        }
+
+        if (own.Succeeded)
+        {
+            _compared[link.Index] = (filtered, plan.Site);
         }
 
         // The container may have ended meanwhile.
@@ -114,6 +134,32 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         NftablesTable.Delete($"{LinkRules.TablePrefix}{link}", host.Namespace);
         ForgetLink(link);
     }
+
+    /// <summary>Without a transaction, only an interlock and the use of learned addresses can change.</summary>
+    private IEnumerable<int> FindUntouched()
+    {
+        uint? former = _generation;
+        _generation = NftablesQueries.Generation(host.Namespace);
+        return _compared.Keys.Where(link => _generation == former && LearnedBy(link).Count == 0 && HasInterlock(link));
+    }
+
+    private bool HasInterlock(int link)
+    {
+        try
+        {
+            return _interlock.IsAttached(link);
+        }
+        catch (IOException)
+        {
+            // The link may be gone. Its comparison reports any other cause.
+            return false;
+        }
+    }
+
+    private IEnumerable<int> ListTables() => NftablesTable.Names(host.Namespace)
+        .Where(name => name.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal))
+        .Select(name => int.TryParse(name.AsSpan(LinkRules.TablePrefix.Length), out int index) ? index : 0)
+        .Where(index => index > 0);
 
     private string? EnsureTable(FilteredLink filtered, EgressPlan plan)
     {
@@ -199,6 +245,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     private void ForgetLink(int link)
     {
         _written.Remove(link);
+        _compared.Remove(link);
         _learned.Remove(link, out Learned? learned);
         learned?.UnlinkedAt = Now;
         string[] unlinked =

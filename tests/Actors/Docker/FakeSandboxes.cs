@@ -15,6 +15,10 @@ internal sealed class FakeSandboxes : ISandboxReader
 
     public FakeStore Store { get; } = new();
 
+    public SandboxLinks Links { get; set; } = new([Link], [], HasForeignGateway: false);
+
+    public int Readings { get; private set; }
+
     /// <summary>What the cgroup tells; null before the container has a process.</summary>
     public string? ContainerId { get; set; }
 
@@ -24,8 +28,13 @@ internal sealed class FakeSandboxes : ISandboxReader
     public Props Publisher(FakeEngine engine, IActorRef mesh) =>
         PropsFactory.Create(() => new LocalContainersActor(this, Memory, engine, Store, mesh));
 
-    public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints) =>
-        new([Link], [], HasForeignGateway: false);
+    public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints)
+    {
+        Readings++;
+        return Links;
+    }
+
+    public IEnumerable<int> ListLinks() => Links.Links.Select(link => link.Index);
 
     public string? FindContainerId(string sandboxPath) => ContainerId;
 

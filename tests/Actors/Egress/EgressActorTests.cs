@@ -46,6 +46,29 @@ public sealed class EgressActorTests : EngineTestKit
         Assert.Single(_kernel.Filtered);
     }
 
+    [Fact]
+    public void An_idle_container_is_read_every_20_seconds_and_a_new_link_is_filtered_at_once()
+    {
+        BootLabels stored = new(_host.Store);
+        stored.Add(Mesh.EngineId('a'), Mesh.Labels((EgressList.Label, "none")));
+        stored.Save();
+        Engine.Processes[Mesh.EngineId('a')] = 41;
+        _host.Links = _host.Links with { GatewayAddresses = [IPAddress.Parse("172.18.0.2")] };
+        IActorRef containers = StartDaemon(Mesh.EngineId('a'));
+        Advance(TimeSpan.FromSeconds(21));
+        int readings = _host.Readings;
+        int comparisons = _kernel.Comparisons;
+
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(3, _host.Readings - readings);
+        Assert.Equal(3, _kernel.Comparisons - comparisons);
+
+        _host.Links = _host.Links with { Links = [new(8, "veth8", IsIngress: false)] };
+        Do(() => containers.Tell(new KernelChanged()));
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Contains(8, _kernel.Filtered);
+    }
+
     /// <summary>A name does not open the host's address, so a suggestion with that name would not work.</summary>
     [Theory]
     [InlineData("203.0.113.1", "")]
@@ -79,6 +102,8 @@ public sealed class EgressActorTests : EngineTestKit
     {
         public HashSet<int> Filtered { get; } = [];
 
+        public int Comparisons { get; private set; }
+
         public ImmutableArray<EgressCount> Counts { get; set; } = [];
 
         public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => ([.. Filtered], false);
@@ -94,8 +119,9 @@ public sealed class EgressActorTests : EngineTestKit
 
         public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => [];
 
-        public KernelResult Reconcile(EgressPlan plan)
+        public KernelResult Reconcile(EgressPlan plan, bool comparesAll)
         {
+            Comparisons += comparesAll ? 1 : 0;
             Filtered.UnionWith(plan.Filtered.Select(one => one.Link.Index));
             Filtered.ExceptWith(plan.Open.Select(link => link.Index));
             return new();

@@ -92,6 +92,40 @@ public sealed class EgressHostTests : IDisposable
         Assert.True(Reaches(_running, Unlisted));
     }
 
+    [PrivilegedTheory]
+    [InlineData("delete table {0}", false)]
+    [InlineData("flush chain {0} link", true)]
+    [InlineData("add chain {0} empty {{ type filter hook ingress device veth11 priority 9; policy drop; }}", true)]
+    public void A_missing_table_returns_at_any_pass_and_a_changed_one_at_a_comparison(string edit, bool comparesAll)
+    {
+        EgressPlan plan = PlanOf(Listed);
+        Assert.Empty(_rules.Ensure(plan).Faults);
+        Assert.True(_rules.Ensure(plan).IsUnchanged);
+        string table = $"{LinkRules.TablePrefix}{_link.Index}";
+        _host.Execute("nft", string.Format(CultureInfo.InvariantCulture, edit, table));
+        Assert.False(Reaches(_starting, Listed));
+
+        Assert.Equal([$"wrote table {table}"], _rules.Ensure(plan, comparesAll).Edits);
+
+        _starting.Execute("ip", "neighbour", "flush", "all");
+        Assert.True(Reaches(_starting, Listed));
+        Assert.False(Reaches(_starting, Unlisted));
+    }
+
+    [PrivilegedFact]
+    public void A_lost_interlock_returns_although_the_ruleset_is_unchanged()
+    {
+        EgressPlan plan = PlanOf(Listed);
+        Assert.Empty(_rules.Ensure(plan).Faults);
+        Assert.True(_rules.Ensure(plan).IsUnchanged);
+        new Interlock(_gateway.Netlink).Detach(_link.Index);
+
+        Assert.Empty(_rules.Ensure(plan).Faults);
+
+        _host.Execute("nft", "flush ruleset");
+        Assert.False(Reaches(_starting, Unlisted));
+    }
+
     [PrivilegedFact]
     public void A_long_list_allows_its_subnets_up_to_their_edges()
     {

@@ -40,6 +40,8 @@ internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
 
     public IDisposable? WatchLinks(Action changed) => null;
 
+    public IEnumerable<int> ListLinks() => Running.Select(one => one.ProcessId);
+
     public string? FindContainerId(string sandboxPath) =>
         Running.FirstOrDefault(one => one.SandboxPath == sandboxPath)?.Id;
 
@@ -48,7 +50,7 @@ internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
         .Select(one => new SandboxLinks([new(one.ProcessId, "veth", IsIngress: false)], [], HasForeignGateway: false))
         .FirstOrDefault();
 
-    public KernelResult Reconcile(EgressPlan plan)
+    public KernelResult Reconcile(EgressPlan plan, bool comparesAll)
     {
         foreach (FilteredLink one in plan.Filtered)
         {
