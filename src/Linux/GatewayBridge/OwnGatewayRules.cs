@@ -15,8 +15,8 @@ public static class OwnGatewayRules
     public const string BridgeTable = $"bridge {GatewayLinks.FullName}";
 
     private const string Bridge = GatewayLinks.Bridge;
-    private const string OnAll = "ports";
-    private const string OnAddress = "ports_by_address";
+    private const string OnAll = "on_all";
+    private const string OnAddress = "on_address";
     private const string PortsOnly = "ports_only";
 
     /// <summary>
@@ -52,12 +52,8 @@ public static class OwnGatewayRules
         new("ip6", $"{plan.Ipv6}", "::1", "ip6 daddr != ::1 ", plan.Ipv6Of);
 
     private static string Body(Family family) => string.Create(CultureInfo.InvariantCulture, $$"""
-        map {{OnAll}} {
-            type inet_proto . inet_service : {{family.Type}} . inet_service
-        }
-        map {{OnAddress}} {
-            type {{family.Type}} . inet_proto . inet_service : {{family.Type}} . inet_service
-        }
+        {{Maps(OnAll, "inet_proto . inet_service", family)}}
+        {{Maps(OnAddress, $"{family.Type} . inet_proto . inet_service", family)}}
         set {{PortsOnly}} {
             type {{family.Type}}
         }
@@ -68,8 +64,8 @@ public static class OwnGatewayRules
         }
         chain published {
             {{family.Word}} daddr {{family.Transit.Hosts}} return
-            {{family.Dnat}} {{family.Word}} daddr . meta l4proto . th dport map @{{OnAddress}}
-            {{family.Dnat}} meta l4proto . th dport map @{{OnAll}}
+            {{Dnat(OnAddress, $"{family.Word} daddr . meta l4proto . th dport")}}
+            {{Dnat(OnAll, "meta l4proto . th dport")}}
         }
         {{HairpinRules.Chains(Bridge, family.Word, family.Subnet)}}
         chain prerouting {
@@ -98,25 +94,38 @@ public static class OwnGatewayRules
 
         """);
 
+    /// <summary>Two maps, because libnftables 0.9.8 rejects some whose values are an address and a port.</summary>
+    private static string Maps(string name, string key, Family family) => $$"""
+        map {{name}}_addresses { type {{key}} : {{family.Type}}; }
+        map {{name}}_ports { type {{key}} : inet_service; }
+        """;
+
+    private static string Dnat(string name, string key) =>
+        $"meta l4proto {{ tcp, udp, sctp }} dnat to {key} map @{name}_addresses : {key} map @{name}_ports";
+
     private static Dictionary<string, ImmutableSortedSet<string>> Elements(Family family, GatewayLease[] leases)
     {
-        IEnumerable<(bool IsOnAll, string Key, string Target)> ports =
+        IEnumerable<(string Name, string Key, IPAddress Address, ushort Port)> all =
             from lease in leases
             let container = family.AddressOf(lease)
             from port in lease.Ports
             where port.HostAddress is null || port.HostAddress.AddressFamily == container.AddressFamily
             let address = port.IsOnAll ? "" : $"{new IPAddress(port.HostAddress!.GetAddressBytes())} . "
-            select (port.IsOnAll, $"{address}{port.Protocol} . {port.HostPort}", $"{container} . {port.ContainerPort}");
-        ILookup<bool, string> byIsOnAll =
-            ports.DistinctBy(port => port.Key).ToLookup(port => port.IsOnAll, port => $"{port.Key} : {port.Target}");
+            let key = $"{address}{port.Protocol} . {port.HostPort}"
+            select (port.IsOnAll ? OnAll : OnAddress, key, container, port.ContainerPort);
         IEnumerable<GatewayLease> portsOnly =
             leases.Where(one => one.Kind is ProcessLease { Role: LeaseRole.PortsOnly });
-        return new()
+        Dictionary<string, ImmutableSortedSet<string>> sets = [];
+        sets[PortsOnly] = NftablesTable.Elements(portsOnly.Select(family.AddressOf));
+        foreach (string name in (string[])[OnAll, OnAddress])
         {
-            [OnAll] = NftablesTable.Elements(byIsOnAll[true]),
-            [OnAddress] = NftablesTable.Elements(byIsOnAll[false]),
-            [PortsOnly] = NftablesTable.Elements(portsOnly.Select(family.AddressOf)),
-        };
+            (string, string Key, IPAddress Address, ushort Port)[] ports =
+                [.. all.Where(one => one.Name == name).DistinctBy(one => one.Key)];
+            sets[$"{name}_addresses"] = NftablesTable.Elements(ports.Select(one => $"{one.Key} : {one.Address}"));
+            sets[$"{name}_ports"] = NftablesTable.Elements(ports.Select(one => $"{one.Key} : {one.Port}"));
+        }
+
+        return sets;
     }
 
     /// <param name="Word">What nftables calls the family in a rule.</param>
@@ -126,8 +135,5 @@ public static class OwnGatewayRules
         public TransitAddresses Transit => Word == "ip" ? TransitAddresses.V4 : TransitAddresses.V6;
 
         public string Type => Word == "ip" ? "ipv4_addr" : "ipv6_addr";
-
-        /// <summary>Before nftables 1.0, a map gives both an address and a port only in this spelling.</summary>
-        public string Dnat => $"meta l4proto {{ tcp, udp, sctp }} dnat {Word} addr . port to";
     }
 }

@@ -22,6 +22,10 @@ public sealed class FullHostTests(DockerLab lab) : LabTest(lab)
         }
 
         long amongMany = await CountStart(200);
+
+        // The oracle has no model of egress lists.
+        _ = (await Node1.Docker(["rm", "-f", .. Enumerable.Range(0, Many).Select(number => $"c{number}")])).Output;
+        Figures.Print($"netlink requests of a start, {shape}: {amongFew} among {Few}, {amongMany} among {Many}");
         Assert.True(amongMany < amongFew * 1.5, $"{amongFew} requests among {Few}, but {amongMany} among {Many}");
     }
 
