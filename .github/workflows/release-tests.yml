@@ -16,8 +16,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, manual, long, lab, demo, compose-lab, hosts, chaos, docker-20.10, docker-26, guest, arm64, simulator, simulator-nat, coincidences,
-          coincidences-nat]
+        stage: [quick, manual, long, lab, demo, compose-lab, hosts, full-host, chaos, docker-20.10, docker-26, guest, arm64,
+          simulator, simulator-nat, coincidences, coincidences-nat]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -66,6 +66,7 @@ internal sealed record Table(string Title, ImmutableArray<Row> Rows, ImmutableAr
         ],
         [
             new("run1", "`docker run`", "ms", Relation.Difference),
+            new("port", "with `-p`", "ms", Relation.Difference),
             new("run8", "8 at once", "ms"),
             new("run32", "32 at once", "ms"),
             new("answer", "start to first answer", "ms", Relation.AsItIs),

@@ -22,6 +22,11 @@ measure_runs() {
   local row turn rows=("$@")
   for turn in {1..11}; do
     for row in $(shuf -e "${rows[@]}"); do choose_hosts "$row" && timed "$row" run1 run_at_once "$row" 1; done
+    if ((turn <= 5)); then
+      for row in $(shuf -e "${rows[@]}"); do
+        choose_hosts "$row" && timed "$row" port run_at_once "$row" 1 -p 8080:80
+      done
+    fi
     if [ "$turn" = 5 ]; then mapfile -t rows < <(targets='none|bridge|single|noop.*|meshnet|gateway' judged "$@"); fi
   done
 }
@@ -69,12 +74,12 @@ timed() {
   sample "$1" "$2" "$took"
 }
 
-# run_at_once ROW COUNT: so many containers that end at once, dealt out to the row's hosts.
+# run_at_once ROW COUNT [OPTIONS...]: so many containers that end at once, dealt out to the row's hosts.
 run_at_once() {
   local network=bench-$1 job jobs=()
   if [ "$1" = none ]; then network=none; fi
   for ((job = 0; job < $2; job++)); do
-    docker_on "${row_hosts[job % ${#row_hosts[@]}]}" run --rm --network "$network" lab true &
+    docker_on "${row_hosts[job % ${#row_hosts[@]}]}" run --rm --network "$network" "${@:3}" lab true &
     jobs+=($!)
   done
   for job in "${jobs[@]}"; do wait "$job" || return 1; done

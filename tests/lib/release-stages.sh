@@ -2,7 +2,7 @@
 # The stages of tests/run --release.
 # shellcheck disable=SC2034,SC2154 # tests/release reads the lists, and lab/lib/common.sh sets $repository
 
-stages=(quick manual long lab demo compose-lab hosts chaos docker-20.10 docker-26 docker-29 guest arm64
+stages=(quick manual long lab demo compose-lab hosts full-host chaos docker-20.10 docker-26 docker-29 guest arm64
   simulator simulator-nat coincidences coincidences-nat)
 declare -A described=(
   [quick]='format, linters and the tests that need no root, including those of the docs'
@@ -12,6 +12,7 @@ declare -A described=(
   [demo]='lab/demo on the native program'
   [compose-lab]='the lab of docker-compose.lab.yml'
   [hosts]='100 seeds of drawn containers and events on whole hosts'
+  [full-host]="hosts with 100 and 300 containers, beside Docker's bridge and the last release"
   [chaos]='ten minutes of random faults on five engines'
   [docker-20.10]='one test of each feature, and what differs between engines, on Docker 20.10'
   [docker-26]='the same on Docker 26'
@@ -52,6 +53,7 @@ test_stage() {
     demo) "$repository/lab/demo" --native ;;
     compose-lab) "$run" --long --only Deploy --filter FullyQualifiedName~.ComposeLabTests. ;;
     hosts) with_seed "$1" tests/run --hosts 100 --seed ;;
+    full-host) measure_full_hosts ;;
     chaos) with_seed "$1" tests/run --chaos 10m --seed ;;
     docker-*) "$run" --only Lab --engine "${1#docker-}" --filter "$(listed_tests selection)|$(listed_tests engines)" ;;
     guest) "$run" --guest ;;
@@ -61,6 +63,16 @@ test_stage() {
     coincidences) "$repository/tests/simulate" --coincidences ' flat:' ;;
     coincidences-nat) "$repository/tests/simulate" --coincidences ' nat:' ;;
   esac
+}
+
+# Only native programs are comparable, and the upgrade tests build the last release for the .NET runtime.
+measure_full_hosts() {
+  local commit last
+  commit=$(sed -n 's/^| [0-9.]* | \([0-9a-f]\{8\}\) .*/\1/p' "$repository/docs/internals/releases.md" | head -n 1)
+  last=$("$repository/tests/Compatibility/release" "$commit") || return
+  NuGetAudit=false MESHNET_NATIVE=yes bash "$last/lab/lib/publish.sh" || return
+  "$repository/bench/daemon" --full-host 100 --beside "$last/artifacts/meshnet" || return
+  "$repository/bench/daemon" --full-host 300 --shapes labels
 }
 
 # with_seed STAGE SCRIPT OPTION...: adds the stage's seed. The last line, which the table shows, repeats the run.
