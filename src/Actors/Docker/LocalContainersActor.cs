@@ -33,7 +33,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private readonly Dictionary<string, ImmutableArray<EndpointId>> _searches = [];
 
     /// <summary>The ids of the containers whose links have just changed, and may do so again.</summary>
-    private readonly HashSet<string> _changing = [];
+    private readonly SortedSet<string> _changing = new(StringComparer.Ordinal);
     private ContainerTable _listed = ContainerTable.Empty;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;

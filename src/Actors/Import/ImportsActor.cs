@@ -14,13 +14,18 @@ public sealed record CheckImports;
 /// <summary>Reports unfinished imports. It needs no timer, because the daemon reads its own status regularly.</summary>
 public sealed class ImportsActor : ReceiveActor, IBlocks
 {
+    private readonly IImportRecords _records;
     private readonly ProblemReporter _problems = new(Context.System);
 
-    public ImportsActor(IImportRecords records) => Receive<CheckImports>(check =>
+    public ImportsActor(IImportRecords records)
     {
-        _problems.Report(records.FindProblems());
-        Sender.Tell(check);
-    });
+        _records = records;
+        Receive<CheckImports>(check =>
+        {
+            _problems.Report(_records.FindProblems());
+            Sender.Tell(check);
+        });
+    }
 
     protected override void PostStop() => _problems.Clear();
 }
