@@ -93,6 +93,10 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         await Reaches(Node1, other);
 
         Assert.Contains("stays for docker-node1", (await Apply(Node2, "--undo")).Output, StringComparison.Ordinal);
+        await Eventually.Becomes(
+            "no notice says that the network returns",
+            Node2.Status,
+            status => !status.Contains("network-removal-refused", StringComparison.Ordinal));
         await Reaches(Node2, other);
         await Eventually.Prints(
             "the first host is told",

@@ -25,6 +25,7 @@ public sealed class BridgePlannerTests
         ["subnet-taken here"] = (() => Taken(Second(), "interface wg0", isLocal: true), "wg0 on this host"),
         ["subnet-full"] =
             (() => WithBridge(Chosen).WithMeshNetwork("10.8.0.0/30").Run("a").Run("b"), "1 free addresses"),
+        ["subnet-full when new"] = (() => WithBridge("10.9.0.0/30").Run("a").Run("b"), "1 free addresses"),
         ["option-refused"] = (() => WithOptions($"{Option}enable_ip_masquerade=false"), "always masqueraded"),
         ["container-option"] =
             (() => WithBridge(Chosen).Run("a", "--driver-opt=com.docker.network.endpoint.ifname=lan"), "ifname=lan"),
@@ -241,6 +242,28 @@ public sealed class BridgePlannerTests
         Conversion undo = new BridgePlanner(host.Survey, host.Mesh, [new(bridge, [])]).Undo(Name);
         Assert.Empty(undo.Record!.Bridge.Pools);
         Assert.Equal(["subnet-changes"], Warnings(undo));
+    }
+
+    [Fact]
+    public void Undo_on_a_host_that_had_no_bridge_leaves_the_subnet_to_the_mesh_network()
+    {
+        FakeConversionHost host = WithBridge(Chosen, one => one with { Driver = "meshnet" }).WithMeshNetwork(Chosen);
+
+        Conversion undo = new BridgePlanner(host.Run("a").Survey, host.Mesh, []).Undo(Name);
+
+        Assert.Empty(undo.Record!.Bridge.Pools);
+    }
+
+    [Theory]
+    [InlineData("true", true)]
+    [InlineData("false", false)]
+    public void One_interface_warns_that_docker_lists_no_ports(string isSingle, bool warns)
+    {
+        FakeConversionHost host = WithBridge(Chosen).Run("a", "", one => one with { PublishesPorts = true });
+
+        Conversion conversion = Plan(host, new("", Pairs($"single-interface={isSingle}")));
+
+        Assert.Equal(warns, Warnings(conversion).Contains("ports-unlisted"));
     }
 
     private static Conversion Plan(FakeConversionHost host, ConversionChoices? choices = null) =>

@@ -240,6 +240,9 @@ internal sealed class MirrorActor : WorkQueueActor
 
         if (network.Driver != EngineNames.Driver)
         {
+            // A mesh network cannot return while another network has its name.
+            ProblemBoard.Of(Context.System).Withdraw(
+                notice => notice.Type == DockerProblems.RemovalRefused && notice.Subject == network.Name);
             PublishSubnets();
         }
     }

@@ -111,6 +111,10 @@ public sealed class BridgePlanner(
         Addressing addressing = joined is null
             ? Addressing.Of(created.ChoosePools(record.Choices.Subnet), [])
             : Join(record, own, joined, findings);
+        if (joined is null)
+        {
+            JoinedNetwork.CheckSize(addressing, CountMembers(record), findings);
+        }
 
         NetworkShape shape = ShapeOf(record, DriverOptions.Of(options).SingleInterface, joined is not null);
         shape.Check(bridge, containers, findings);
@@ -149,6 +153,9 @@ public sealed class BridgePlanner(
             NewNetwork = joined is null ? created.Request(addressing.Pools, options) : null,
         };
     }
+
+    private static int CountMembers(ConversionRecord record) =>
+        record.Containers.Count(container => container.On(record.Bridge.Name) is not null);
 
     private static string SummaryOf(ConversionRecord record, NetworkUsage? joined) => (record, joined) switch
     {
@@ -194,8 +201,7 @@ public sealed class BridgePlanner(
         LocalNetwork bridge = record.Bridge;
         Addressing addressing = JoinedNetwork.AddressingOf(joined);
         JoinedNetwork.CheckDefinition(bridge, own, joined.Network, findings);
-        int members = record.Containers.Count(container => container.On(bridge.Name) is not null);
-        JoinedNetwork.CheckRoom(bridge, members, joined, _mesh, findings);
+        JoinedNetwork.CheckRoom(bridge, CountMembers(record), joined, _mesh, findings);
         string lost = string.Join(", ", bridge.Subnets.Except(addressing.Subnets));
         if (lost.Length > 0)
         {

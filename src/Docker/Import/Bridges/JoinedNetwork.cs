@@ -74,17 +74,7 @@ internal static class JoinedNetwork
             }
         }
 
-        long size = addressing.Pools.Sum(pool =>
-            Block.TryParse(pool.Subnet, out Block subnet) ? (long)subnet.Size - UnusableAddresses : 0);
-        long free = size - addressing.Taken.Keys.Count(address => !Addressing.IsIpv6(address));
-        if (size > 0 && free < containers)
-        {
-            findings.Block(
-                "subnet-full",
-                $"the mesh network has {free} free addresses for {containers} containers: create it with a "
-                    + "larger subnet");
-        }
-
+        CheckSize(addressing, containers, findings);
         if (mesh.Unreachable.Contains(joined.Network.CreatedOn))
         {
             findings.Block(
@@ -105,5 +95,19 @@ internal static class JoinedNetwork
 
         bool IsInside(string text) => IPAddress.TryParse(text.Split('/')[0], out IPAddress? one)
             && prefix.Contains(one);
+    }
+
+    public static void CheckSize(Addressing addressing, int containers, Findings findings)
+    {
+        long size = addressing.Pools.Sum(pool =>
+            Block.TryParse(pool.Subnet, out Block subnet) ? (long)subnet.Size - UnusableAddresses : 0);
+        long free = size - addressing.Taken.Keys.Count(address => !Addressing.IsIpv6(address));
+        if (size > 0 && free < containers)
+        {
+            findings.Block(
+                "subnet-full",
+                $"the mesh network has {free} free addresses for {containers} containers: create it with a "
+                    + "larger subnet");
+        }
     }
 }

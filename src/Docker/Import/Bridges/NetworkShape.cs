@@ -39,6 +39,10 @@ internal sealed record NetworkShape(bool SingleInterface, string Reason)
             findings.Warn(need.Code, $"{need.Message}, but with two interfaces {need.Consequence}");
         }
 
+        findings.Warn(
+            "ports-unlisted",
+            containers.Where(container => SingleInterface && container.PublishesPorts),
+            "published ports keep working, but 'docker ps' no longer shows them. 'meshnet status' does");
         string ports = SingleInterface ? ", and none of their ports on this network" : "";
         findings.Warn(
             "reads-docker-api",

@@ -123,10 +123,10 @@ internal sealed class NewNetwork(
             pools.Select(pool => UserOf(IPNetwork.Parse(pool.Subnet))).FirstOrDefault(one => one is not null);
         if (user is not null && isNeeded)
         {
-            findings.Block(
-                "subnet-taken",
-                $"subnet {subnets} overlaps {user}: remove that, or choose another subnet and change the "
-                    + "fixed addresses");
+            string remedy = FixedAddresses.Any()
+                ? "remove that, or choose another subnet and change the fixed addresses"
+                : "choose another subnet";
+            findings.Block("subnet-taken", $"subnet {subnets} overlaps {user}: {remedy}");
         }
         else if (user is not null || (mayBeReused && !isNeeded))
         {

@@ -20,7 +20,11 @@ internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings find
         ImmutableArray<HostContainer> containers = earlier is { IsUnfinished: true }
             ? earlier.ContainersIn(host)
             : [.. host.UsersOf(name).Select(container => WithOriginalAddress(container, name, earlier))];
-        LocalNetwork bridge = earlier?.Bridge ?? BridgeLike(present!, meshPools);
+
+        // The IPv4 subnet stays with a mesh network that other hosts use. Older engines choose no IPv6 subnet.
+        bool isShared = JoinedNetwork.HostsOf(shared, mesh).Any();
+        LocalNetwork bridge = earlier?.Bridge
+            ?? BridgeLike(present!, meshPools.RemoveAll(pool => isShared && !Addressing.IsIpv6(pool.Subnet)));
         if (present is not { IsMesh: false })
         {
             bridge = bridge with { Pools = ChoosePools(bridge, containers, meshPools) };
