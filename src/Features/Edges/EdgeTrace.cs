@@ -52,7 +52,8 @@ internal sealed class EdgeTrace : IFeatureTrace
         PortRange port = TraceTarget.ParsePort(ends.Port!);
         (EdgeRow? tunnel, string error) = await AskAsync(hosts, edge, "edges", edge.Name).ConfigureAwait(false);
         Problem? fault = FaultOf(edge, tunnel, error);
-        TraceStep first = TraceStep.Of(edge.Node, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", fault);
+        string place = fault?.Type == EdgeProblems.NotForwarding ? edge.Name : edge.Node;
+        TraceStep first = TraceStep.Of(place, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", fault);
 
         // An earlier file serves until a renewed one is installed, so only the connection can tell.
         bool mayServe = tunnel is { State: "outdated", ResolvedAddress: not null };

@@ -59,7 +59,8 @@ public static class EdgeProblems
         Severity.Critical,
         "port {port} of edge {edge} does not answer from outside, and no visitor has come since",
         Remedy.Steps(
-            "open it in the provider's firewall, and check with 'ss -lntp' that no program on the server has it"))
+            "open it in the provider's firewall. On the server, check that net.ipv4.ip_forward is 1, and with "
+                + "'ss -lntp' that no program has the port"))
     {
         Help = "The test comes from this host's internet connection. If the provider admits only other sources, or "
             + "that connection blocks the port, as many do with 25, the next visitor ends the problem for good.",
