@@ -226,8 +226,27 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
         code.Set(R2, link.Port);
         code.Set(R3, 0);
         code.Call(BpfFunction.SendCopy);
-        code.JumpIf32(R0, IsOther, 0, otherwise);
+        code.JumpIf32(R0, IsEqual, 0, "sent");
+        LoadPeriod();
+        code.Compute(R0, Add, 1);
+        code.Store(Bits32, R8, FlowCacheEntry.LinkFailedUntil, R0);
+        code.Jump(otherwise);
+
+        // Newer kernels report a clone to a link that is down as sent while another CPU sends to such a link (the
+        // qdisc's defer_list in __dev_xmit_skb). So a success counts only after a whole period without a failure.
+        code.Mark("sent");
+        LoadPeriod();
+        code.Load(Bits32, R1, R8, FlowCacheEntry.LinkFailedUntil);
+        code.JumpIf(R0, IsAbove, R1, "link works");
+        code.Jump(otherwise);
+        code.Mark("link works");
         RenewCacheEntry(code, worksUntil);
+
+        void LoadPeriod()
+        {
+            code.Call(BpfFunction.CoarseTime);
+            code.Compute(R0, ShiftRight, FlowCacheEntry.PeriodBits);
+        }
     }
 
     /// <summary>Records which packet <see cref="LearningProgram"/> is to match. The VXLAN device keeps the hash that <see cref="RoundHash"/> set.</summary>

@@ -48,6 +48,12 @@ internal readonly struct FlowCacheEntry
     /// <summary>32 bits: the tag of the last packet that came out of the VXLAN device. <see cref="ReceivesUntil"/> holds for that sender only.</summary>
     public const short PassedTag = 120;
 
+    /// <summary>32 bits: the number of the last period in which a veth that has failed its test is avoided.</summary>
+    public const short LinkFailedUntil = 124;
+
+    /// <summary>A period has 2^26 ns, or 67 ms, so that its number fits the entry's last 32 bits.</summary>
+    public const int PeriodBits = 26;
+
     public const int Bytes = 128;
 
     /// <summary>Probe packets were sent when the veth was last tested, and none has left the host as plain VXLAN since.</summary>

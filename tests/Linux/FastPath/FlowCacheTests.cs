@@ -82,6 +82,17 @@ public sealed class FlowCacheTests : IDisposable
         }
     }
 
+    /// <summary>Each packet tests the link, and the kernel reports success if two CPUs do that at once.</summary>
+    [TcxFact]
+    public void Two_floods_lose_nothing_while_the_link_is_down()
+    {
+        _ = PingAfter(0, $"ip link set {HostEnd} down");
+        string report = _lab.Containers[0].Execute("bash", "-c", """
+            for flood in 1 2; do ping -q -f -c 20000 -W 1 10.0.0.2 & done; wait
+            """);
+        Assert.True(Regex.Count(report, " 20000 received") == 2, report);
+    }
+
     [TcxFact]
     public void Packets_that_the_host_marks_all_take_the_device()
     {
@@ -203,7 +214,7 @@ public sealed class FlowCacheTests : IDisposable
             Assert.NotEmpty(Apply(0).Edits);
             Assert.True(Apply(0).IsUnchanged);
             Assert.True(Eventually.Holds(() => _lab.CanPing("10.0.0.2")));
-            Assert.InRange(ThroughDevice("10.0.0.2"), 0, Pings / 2);
+            Assert.True(Eventually.Holds(() => ThroughDevice("10.0.0.2") <= Pings / 2));
         }
     }
 
