@@ -73,7 +73,7 @@ public static class IngressLabel
             : "write it like '80:8080/tcp', host port first";
         return halves.Length == 1
             ? advice
-            : $"{advice}, and then hosts like '@edge1+edge2', in at most {HostsLengthMax} characters";
+            : $"{advice}, and then hosts or edges like '@host1+host2', in at most {HostsLengthMax} characters";
     }
 
     private static IngressPort? Numbers(string entry)
