@@ -11,10 +11,23 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
     private static readonly string[] s_conflictCodes = ["ingress-port-conflict", "ingress-port-unavailable"];
 
     /// <summary>Waits until the hosts agree with the model, and gives the differences that stay.</summary>
-    public async Task<Finding[]> Check()
+    public async Task<Finding[]> Check(bool isAfterUpgrade)
     {
         Probe[] all = [.. Model.Probes(world)];
         int rounds = 0;
+        if (isAfterUpgrade)
+        {
+            // The last release's rules, with their faults, hold until the new daemon's first pass. A flow that began
+            // under them would keep its container.
+            Probe[] single = [.. all.Where(probe => !probe.IsFlow).Select(probe => probe with { Owners = null })];
+            if (await Settle(single) is { Length: > 0 } lasting)
+            {
+                return lasting;
+            }
+
+            rounds = 0;
+        }
+
         Finding[] findings = await Settle(all);
 
         // A port that was closed while the hosts recovered may have opened since.

@@ -30,6 +30,12 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
 
     public string[] Names => HasSidecar ? [Name, Sidecar] : [Name];
 
+    /// <summary>Docker's own NAT and proxy serve its published ports, on a bridge or on docker_gwbridge.</summary>
+    public bool HasDockersNat => !IsLabelled && Networks.Any(network => network.Shape != Shape.OneInterface);
+
+    /// <summary>From a UDP port that is published under its own number, the server calls its peer first.</summary>
+    public bool CallsPeerFrom(int port) => Published.Contains(new(new(port, "udp"), port));
+
     public string ServerAt(int port) => port == SidecarPort ? Sidecar : Name;
 
     public bool HasAlias(string alias, Network network) =>
@@ -90,12 +96,11 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     private static string[] Label(string name, IEnumerable<object> entries) =>
         string.Join(',', entries) is { Length: > 0 } value ? [$"-l 'meshnet.{name}={value}'"] : [];
 
-    /// <summary>From a UDP port that is published under its own number, the server calls its peer first.</summary>
     private string Listeners()
     {
         string peer = $"{(Topology.IsAtHome(Host) ? Topology.Router : Topology.Internet)},{Topology.PeerPort}";
         return string.Join(' ', Topology.PortNumbers.Prepend(OwnPort).Select(
-            number => Published.Contains(new(new(number, "udp"), number)) ? $"{number},{peer}" : $"{number}"));
+            number => CallsPeerFrom(number) ? $"{number},{peer}" : $"{number}"));
     }
 }
 

@@ -16,7 +16,10 @@ internal enum IncidentKind
 }
 
 /// <summary>Commands, after which the oracle compares the hosts with <paramref name="After"/>.</summary>
-internal sealed record Step(string Title, World After, Line[] Lines);
+internal sealed record Step(string Title, World After, Line[] Lines)
+{
+    public bool IsUpgrade { get; init; }
+}
 
 /// <summary>A drawn event. Each kind uses the parameters that it needs.</summary>
 internal sealed record Incident(IncidentKind Kind, int Host, string Container, Network Network)
@@ -40,7 +43,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
             Start(world, one, "start"),
         ],
         (IncidentKind.Recreate, { } one) =>
-            [Step(world.With(one with { IsRunning = true }), [one.Remove(), .. one.Run()])],
+            [Step(world.With(one with { IsRunning = true }), [one.Remove(), .. one.Run(), .. EndDockersFlows([one])])],
         (IncidentKind.Connect, { IsLabelled: false } one) when CanConnect(world, one) =>
             [Reconnect(world, one with { Networks = [.. one.Networks, Network] }, "connect")],
         (IncidentKind.Disconnect, { IsLabelled: false } one) when one.Networks.Skip(1).Contains(Network) =>
@@ -57,8 +60,20 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
     private Step Step(World after, params Line[] lines) => new($"{Kind}", after, lines);
 
     /// <summary>A sidecar follows its container, or it would stay in the old namespace.</summary>
-    private Step Start(World world, Container one, string verb) =>
-        Step(world.With(one with { IsRunning = true }), [.. one.Names.Select(name => one.Docker($"{verb} {name}"))]);
+    private Step Start(World world, Container one, string verb) => Step(
+        world.With(one with { IsRunning = true }),
+        [.. one.Names.Select(name => one.Docker($"{verb} {name}")), .. EndDockersFlows([one])]);
+
+    /// <summary>
+    /// Docker's NAT keeps the UDP flow that a stopped container began, so its peer reaches the old address and whoever
+    /// has it now. That happens without MeshNet too. The subnets are those of the bridges and of docker_gwbridge.
+    /// </summary>
+    private static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> stopped) =>
+        from one in stopped
+        where one.HasDockersNat && Topology.PortNumbers.Any(one.CallsPeerFrom)
+        group one by one.Host into host
+        select new Line(host.Key, "sh -c 'for subnet in 172.29.0.0/16 172.31.224.0/20; do "
+            + $"conntrack -D -p udp -s $subnet --dport {Topology.PeerPort} 2>&1 | grep deleted; done'");
 
     private Step Reconnect(World world, Container changed, string verb) =>
         Step(world.With(changed), changed.Docker($"network {verb} {Network.Name} {changed.Name}"));
@@ -89,7 +104,8 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
     {
         World after = AfterDockerStarts(world);
         Line[] restart = [Line.Lab($"stop {Host} dockerd"), Line.Lab($"start {Host} dockerd")];
-        return Step(after, [.. restart, .. StartSidecars(after)]);
+        IEnumerable<Container> stopped = world.Running.Where(one => one.Host == Host);
+        return Step(after, [.. restart, .. StartSidecars(after), .. EndDockersFlows(stopped)]);
     }
 
     private Step BootAndPrune(World world)

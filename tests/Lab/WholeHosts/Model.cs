@@ -162,7 +162,5 @@ internal sealed record Owner(Container Container, Mapping Mapping)
         && Container.IsLabelled
         && Container.Networks[0] is not { Shape: Shape.OneInterface, HasIpv6: true };
 
-    public bool HasDockersProxy => Container.Published.Contains(Mapping)
-        && !Container.IsLabelled
-        && Container.Networks.Any(network => network.Shape != Shape.OneInterface);
+    public bool HasDockersProxy => Container.Published.Contains(Mapping) && Container.HasDockersNat;
 }

@@ -13,7 +13,8 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
             .. Containers.SelectMany(container => container.Run()),
             .. Upgraded.SelectMany(host => SwitchProgram(host, "product/release/", "product/")),
         ];
-        List<Step> steps = [new(Upgraded.Length == 0 ? "Start" : "StartAndUpgrade", first, setUp)];
+        bool isUpgrade = Upgraded.Length > 0;
+        List<Step> steps = [new(isUpgrade ? "StartAndUpgrade" : "Start", first, setUp) { IsUpgrade = isUpgrade }];
         foreach (Incident incident in Incidents)
         {
             steps.AddRange(incident.StepsIn(steps[^1].After));

@@ -73,7 +73,7 @@ public sealed class PlanRunner : IAsyncLifetime
             }
         }
 
-        return await new AnswerOracle(_lab, step.After).Check();
+        return await new AnswerOracle(_lab, step.After).Check(step.IsUpgrade);
     }
 
     private Task<CommandResult> Run(Line line) => line.Host is { } host
