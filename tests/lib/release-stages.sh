@@ -65,12 +65,10 @@ test_stage() {
   esac
 }
 
-# Only native programs are comparable, and the upgrade tests build the last release for the .NET runtime.
 measure_full_hosts() {
   local commit last
   commit=$(sed -n 's/^| [0-9.]* | \([0-9a-f]\{8\}\) .*/\1/p' "$repository/docs/internals/releases.md" | head -n 1)
-  last=$("$repository/tests/Compatibility/release" "$commit") || return
-  NuGetAudit=false MESHNET_NATIVE=yes bash "$last/lab/lib/publish.sh" || return
+  last=$("$repository/tests/Compatibility/release" "$commit" --native) || return
   "$repository/bench/daemon" --full-host 100 --beside "$last/artifacts/meshnet" || return
   "$repository/bench/daemon" --full-host 300 --shapes labels
 }
