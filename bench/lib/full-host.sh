@@ -1,13 +1,14 @@
 # shellcheck shell=bash
-# bench/daemon --full-host: what a host costs as it fills. Each column is a host in a mesh of its own, and the hosts
-# take turns. Host 1 stays empty: connections are compared with it, so that the two sizes can be compared too.
-# shellcheck disable=SC2154 # bench/daemon and the lab's libraries set $lab, $native, $other, $prefix and $settling_s
+# bench/daemon --full-host: what a host costs as it fills. Each column is a host in a mesh of its own. The health checks
+# of several full hosts would saturate the machine, so each is timed alone. It takes turns with host 1, which stays
+# empty, and the ratios to that host make all columns and both sizes comparable.
+# shellcheck disable=SC2154 # bench/daemon and the lab's libraries set $lab, $native, $other and $prefix
 
-small_size=10 timed_starts=9 connection_rounds=15 boot_seconds_max=900
+small_size=10 timed_starts=11 connection_rounds=15 pause_s=5 boot_seconds_max=900
 web_port=81 outside_port=6001
 declare -A port_of=([published]=30001 [ingress]=30002 [bridged]=30003)
 shape_of=() program_of=() headings=()
-declare -A figures probes
+declare -A probes
 
 # add_column HEADING SHAPE PROGRAM
 add_column() {
@@ -56,14 +57,12 @@ start_server() {
     --health-cmd true --health-interval 60s lab httpd -f -h /var/www >/dev/null
 }
 
-# fill FROM TO
+# fill HOST FROM TO
 fill() {
-  local number host
-  for ((number = $1; number < $2; number++)); do
-    for host in $(filled_hosts); do
-      if ((number % 5 == 0)); then make_network "$host" $((number / 5)); fi
-      start_server "$host" $number
-    done
+  local number
+  for ((number = $2; number < $3; number++)); do
+    if ((number % 5 == 0)); then make_network "$1" $((number / 5)); fi
+    start_server "$1" $number
   done
 }
 
@@ -77,36 +76,36 @@ engine_processor() {
   awk '{ print ($14 + $15) / 100 }' "$(host_root "$1")/proc/$(daemon_pid "$1" dockerd)/stat"
 }
 
+# measure_idle HOST SIZE: it counts CPU time, so other hosts may work meanwhile. It leaves its figures in files.
 measure_idle() {
-  local host daemon=() engine=()
-  sleep "$settling_s"
-  for host in $(filled_hosts); do
-    daemon[host]=$(processor "$host")
-    engine[host]=$(engine_processor "$host")
-  done
+  local daemon engine
+  sleep "$pause_s"
+  daemon=$(processor "$1")
+  engine=$(engine_processor "$1")
   sleep 60
-  for host in $(filled_hosts); do
-    figures[idle $1 $host]=$(difference "$(processor "$host")" "${daemon[host]}")
-    figures[engine $1 $host]=$(difference "$(engine_processor "$host")" "${engine[host]}")
-  done
+  difference "$(processor "$1")" "$daemon" >"$lab/idle-$2-$1"
+  difference "$(engine_processor "$1")" "$engine" >"$lab/engine-$2-$1"
 }
 
-# measure_starts SIZE: the same container starts again and again, so the host keeps its size.
+# time_start HOST NUMBER: prints the milliseconds. The container is replaced, so the host keeps its size.
+time_start() {
+  local from
+  docker_on "$1" rm -f "c$2" >/dev/null
+  from=$EPOCHREALTIME
+  start_server "$1" "$2"
+  echo $(($(elapsed_us "$from") / 1000))
+}
+
+# measure_starts HOST SIZE
 measure_starts() {
-  local round host from before=() last=c$(($1 - 1))
-  for host in $(filled_hosts); do before[host]=$(processor "$host"); done
+  local round before control took
+  before=$(processor "$1")
   for ((round = 0; round < timed_starts; round++)); do
-    for host in $(filled_hosts); do docker_on "$host" rm -f "$last" >/dev/null; done
-    for host in $(filled_hosts | shuf); do
-      from=$EPOCHREALTIME
-      start_server "$host" $(($1 - 1))
-      echo $(($(elapsed_us "$from") / 1000)) >>"$lab/start-$1-$host"
-    done
+    control=$(time_start 1 0)
+    took=$(time_start "$1" $(($2 - 1)))
+    awk "BEGIN { print $took / $control }" >>"$lab/start-$2-$1"
   done
-  for host in $(filled_hosts); do
-    figures[start $1 $host]=$(median <"$lab/start-$1-$host")
-    figures[work $1 $host]=$(awk "BEGIN { print ($(processor "$host") - ${before[host]}) * 1000 / $timed_starts }")
-  done
+  awk "BEGIN { print ($(processor "$1") - $before) * 1000 / $timed_starts }" >"$lab/work-$2-$1"
 }
 
 # start_probe HOST NAME OPTIONS...: a container with the host's nginx in its namespace.
@@ -141,26 +140,20 @@ rate() { connect "$1" "$2" ab -q -n 200 -c 8 | awk '/^Requests per second/ { pri
 
 paths_of() { echo published outbound bridged "$([ "${shape_of[$1]}" != labels ] || echo ingress)"; }
 
+# measure_connections HOST SIZE
 measure_connections() {
-  local round host path control
-  for host in $(filled_hosts); do start_probes "$host"; done
-  for host in 1 $(filled_hosts); do
-    for path in $(paths_of "$host"); do
-      wait_until 30 connect "$host" "$path" curl -sf -m 1 || die "docker-node$host: no answer by the path '$path'"
-    done
+  local round path control
+  start_probes "$1"
+  for path in $(paths_of "$1"); do
+    wait_until 30 connect "$1" "$path" curl -sf -m 1 || die "docker-node$1: no answer by the path '$path'"
   done
   for ((round = 0; round < connection_rounds; round++)); do
-    for host in $(filled_hosts); do
-      control=$(rate 1 published)
-      for path in $(paths_of "$host"); do
-        awk "BEGIN { print $(rate "$host" "$path") / $control }" >>"$lab/$path-$1-$host"
-      done
+    control=$(rate 1 published)
+    for path in $(paths_of "$1"); do
+      awk "BEGIN { print $(rate "$1" "$path") / $control }" >>"$lab/$path-$2-$1"
     done
   done
-  for host in $(filled_hosts); do
-    for path in $(paths_of "$host"); do figures[$path $1 $host]=$(median <"$lab/$path-$1-$host"); done
-    docker_on "$host" rm -f probe bridged >/dev/null
-  done
+  docker_on "$1" rm -f probe bridged >/dev/null
 }
 
 # all_answer HOST COUNT
@@ -171,10 +164,11 @@ all_answer() {
   ((answers == $2)) || { sleep 1 && false; }
 }
 
+switch_off() { "$repository/lab/crash" --prefix "$prefix" "$1" >/dev/null; }
+
 # measure_boots SIZE: each host boots while all the others are off.
 measure_boots() {
   local host from
-  for host in $(filled_hosts); do "$repository/lab/crash" --prefix "$prefix" "$host" >/dev/null; done
   for host in $(filled_hosts); do
     from=$SECONDS
     "$repository/lab/boot" --prefix "$prefix" --bare "$host" >/dev/null
@@ -182,26 +176,30 @@ measure_boots() {
     start_daemon meshnet "$host" >/dev/null
     launch "$host" dockerd
     wait_until $boot_seconds_max all_answer "$host" "$1" || die "after a boot, docker-node$host lacks containers"
-    figures[boot $1 $host]=$((SECONDS - from))
-    "$repository/lab/crash" --prefix "$prefix" "$host" >/dev/null
+    echo $((SECONDS - from)) >"$lab/boot-$1-$host"
+    switch_off "$host"
   done
 }
+
+# figure NAME SIZE HOST: the median of its samples; nothing if the host has none.
+figure() { if [ -e "$lab/$1-$2-$3" ]; then median <"$lab/$1-$2-$3"; fi; }
 
 # figure_row TITLE DECIMALS FIGURE SIZE
 figure_row() {
   local host value
   printf '%-44s' "$1, $4"
   for host in $(filled_hosts); do
-    value=${figures[$3 $4 $host]:-}
+    value=$(figure "$3" "$4" "$host")
     if [ -n "$value" ]; then printf " %11.$2f" "$value"; else printf ' %11s' -; fi
   done
   echo
 }
 
-# aim TITLE FIGURE BASE TARGET
+# aim TITLE FIGURE BASE TARGET: both figures are "NAME SIZE HOST".
 aim() {
   local ratio
-  ratio=$(awk "BEGIN { print ${figures[$2]} / ${figures[$3]} }")
+  # shellcheck disable=SC2086 # three words each
+  ratio=$(awk "BEGIN { print $(figure $2) / $(figure $3) }")
   printf '%-56s %5.2f' "$1" "$ratio"
   judge "$ratio" "$4"
 }
@@ -211,14 +209,14 @@ print_full_host() {
   printf '\n%-44s' 'figure, containers'
   printf ' %11s' "${headings[@]:2}"
   echo
-  for row in 'idle 2 daemon in an idle minute, s' 'engine 2 dockerd in that minute, s' 'start 0 docker run, ms' \
+  for row in 'idle 2 daemon in an idle minute, s' 'engine 2 dockerd in that minute, s' 'start 2 docker run' \
     'work 0 daemon in a stop and a start, ms' 'published 2 connections by -p' 'ingress 2 connections by ingress' \
     'outbound 2 outbound connections' "bridged 2 connections to Docker's bridge"; do
     read -r figure decimals title <<<"$row"
     for size in $small_size "$1"; do figure_row "$title" "$decimals" "$figure" "$size"; done
   done
   figure_row 'boot until all ports answer, s' 0 boot "$1"
-  say $'\n'"Connections are ratios to -p on an empty host with Docker's bridge."$'\n'
+  say $'\n'"Starts and connections are ratios to an empty host with Docker's bridge and -p."$'\n'
   for host in $(filled_hosts); do
     if [[ ${shape_of[host]} = bridge || ${program_of[host]} != "$native" ]]; then continue; fi
     aim "${headings[host]}: idle daemon against dockerd" "idle $1 $host" "engine $1 $host" '<= 2'
@@ -227,10 +225,36 @@ print_full_host() {
   done
 }
 
-measure_size() {
-  measure_idle "$1"
-  measure_starts "$1"
-  measure_connections "$1"
+measure_small_hosts() {
+  local host job jobs=()
+  for host in $(filled_hosts); do
+    fill "$host" 0 $small_size
+    start_crash_loop "$host"
+  done
+  for host in $(filled_hosts); do
+    measure_starts "$host" $small_size
+    measure_connections "$host" $small_size
+  done
+  for host in $(filled_hosts); do
+    measure_idle "$host" $small_size &
+    jobs+=($!)
+  done
+  for job in "${jobs[@]}"; do wait "$job"; done
+  report "measured $small_size containers"
+}
+
+# measure_large_hosts SIZE: one host's idle minute passes while the next is filled.
+measure_large_hosts() {
+  local host idling=''
+  for host in $(filled_hosts); do
+    fill "$host" $small_size "$1"
+    if [ -n "$idling" ]; then wait "$idling"; fi
+    measure_starts "$host" "$1"
+    measure_connections "$host" "$1"
+    (measure_idle "$host" "$1" && switch_off "$host") &
+    idling=$!
+  done
+  wait "$idling"
   report "measured $1 containers"
 }
 
@@ -250,13 +274,11 @@ measure_full_host() {
   for host in 1 $(filled_hosts); do separate "$host"; done
   settings=$(nginx_settings outside "listen $outside_port; return 204;")
   outside setsid --fork nginx -c "$settings" &>/dev/null </dev/null
-  make_network 1 0
+  fill 1 0 1
   start_probes 1
-  fill 0 $small_size
-  for host in $(filled_hosts); do start_crash_loop "$host"; done
-  measure_size $small_size
-  fill $small_size "$1"
-  measure_size "$1"
+  wait_until 30 connect 1 published curl -sf -m 1 || die "docker-node1: no answer at its published port"
+  measure_small_hosts
+  measure_large_hosts "$1"
   measure_boots "$1"
   print_full_host "$1"
 }
