@@ -67,10 +67,25 @@ internal static class Model
 
         if (client.Host is null && port.IsUdp)
         {
-            // A flow may stay with its replica when a nearer one starts.
-            yield return probe with { IsFlow = true, Servers = all, Source = SourceAt(client, host) };
+            // A flow may stay with its replica when a nearer one starts, or be the replies to a container's own call.
+            string[] callers = [.. CallersThrough(world, client, host, port)];
+            yield return probe with
+            {
+                IsFlow = true,
+                Servers = [.. all, .. callers],
+                Owners = [.. all, .. callers],
+                Source = SourceAt(client, host),
+                MayBeClosed = callers.Length > 0,
+            };
         }
     }
+
+    /// <summary>The containers that call the internet's peer through the edge, whose NAT keeps their port.</summary>
+    private static IEnumerable<string> CallersThrough(World world, Client client, int host, Port port) =>
+        from container in world.Containers
+        where client == Client.Internet && host == Topology.Edge && container.Egress == EgressModel.ThroughEdge
+        where !Topology.IsAtHome(container.Host) && container.CallsPeerFrom(port.Number)
+        select container.Name;
 
     private static int Distance(int host, int other) =>
         host == other ? 0 : Topology.IsAtHome(host) && Topology.IsAtHome(other) ? 1 : 2;
