@@ -28,11 +28,11 @@ internal static class TransitRoutes
         List<Route> wanted = [];
         foreach (TransitPeer peer in plan.Peers.Where(peer => peer.IsTunnelled == isTunnel))
         {
-            wanted.Add(ToPeer(plan, peer, link) with { Mtu = peer.Mtu < linkMtu ? peer.Mtu : null });
+            wanted.Add(ToPeer(peer.Address, link) with { Mtu = peer.Mtu < linkMtu ? peer.Mtu : null });
             wanted.Add(ReturnPath(TransitAddresses.V4, peer, link));
             if (hasIpv6)
             {
-                wanted.Add(To(TransitPlan.Ipv6Of(peer.Address), link));
+                wanted.Add(ToPeer(TransitPlan.Ipv6Of(peer.Address), link));
 
                 // A bridge reassembles a container's fragments and forgets their size, and no IPv6 router fragments.
                 wanted.Add(ReturnPath(TransitAddresses.V6, peer, link) with { Mtu = Math.Max(linkMtu, EthernetMtu) });
@@ -68,12 +68,9 @@ internal static class TransitRoutes
 
     /// <summary>
     /// VXLAN over IPv6 is not fragmented, so packets for other destinations take this route too, for its MTU. Without a
-    /// gateway, the kernel would ask for those destinations by ARP, and for the masked one of an edge's packets.
+    /// gateway, the kernel would ask for those destinations by ARP, and for the masked one of ingress packets.
     /// </summary>
-    private static Route ToPeer(TransitPlan plan, TransitPeer peer, int link) =>
-        peer.Vtep.AddressFamily == AddressFamily.InterNetworkV6 || !plan.Edges.IsEmpty
-            ? To(peer.Address, link) with { Gateway = peer.Address, OnLink = true }
-            : To(peer.Address, link);
+    private static Route ToPeer(IPAddress peer, int link) => To(peer, link) with { Gateway = peer, OnLink = true };
 
     private static bool IsOfPeer(PolicyRule rule) =>
         rule.Mark == rule.Table && TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Table));

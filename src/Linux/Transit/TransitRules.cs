@@ -99,8 +99,31 @@ public static class TransitRules
                 oifname {{Links}} meta mark set 0 meta skuid 0-4294967295 meta mark set {{FirewallMark.OwnVxlan}}
                 {{ip}} daddr {{family.ReturnPaths}} goto restore
             }
+            {{Masking(plan, family)}}
             {{(plan.Peers.Any(peer => peer.IsTunnelled) ? Routed(plan, family) : "")}}
 
+            """;
+    }
+
+    /// <summary>
+    /// After a flush, a packet for the transit address would reach whatever listens at its port or publishes it (I18).
+    /// So it travels without that address, which only this table restores. Earlier versions send and need the address.
+    /// </summary>
+    private static string Masking(TransitPlan plan, TransitAddresses family)
+    {
+        string destination = $"{family.Keyword} daddr";
+        IEnumerable<IPAddress> peers = plan.Peers.Where(peer => peer.Unmasks).Select(peer => family.Of(peer.Address));
+        string listed = string.Join(", ", peers);
+        string mask = $"{destination} {{ {listed} }} ct direction original {destination} set {family.Masked}";
+        return $$"""
+            chain mask {
+                type filter hook postrouting priority {{HookPriority.TransitMask}}; policy accept;
+                {{(listed.Length == 0 ? "" : $"oifname {Links} {mask}")}}
+            }
+            chain unmask {
+                type filter hook prerouting priority {{HookPriority.TransitUnmask}}; policy accept;
+                {{destination}} {{family.Masked}} iifname {{Links}} {{destination}} set {{family.Of(plan.Address)}}
+            }
             """;
     }
 

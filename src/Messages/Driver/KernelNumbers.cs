@@ -22,6 +22,9 @@ public static class HookPriority
     /// <summary>A packet from an edge gets its destination back before its conntrack zone is chosen.</summary>
     public const string EdgeUnmask = "-310";
 
+    /// <summary>An ingress packet from another host gets its destination back before the raw tables.</summary>
+    public const string TransitUnmask = "-309";
+
     /// <summary>Marks are set before Docker's raw table and the VXLAN port's guard read them.</summary>
     public const string MarkBeforeRaw = "-301";
 
@@ -90,6 +93,9 @@ public static class HookPriority
 
     /// <summary>A packet from an edge loses its destination after every rule that reads it.</summary>
     public const string EdgeMask = "302";
+
+    /// <summary>An ingress packet for another host loses its destination, unless an edge's mask took it.</summary>
+    public const string TransitMask = "303";
 
     /// <summary>An ingress packet gets its container's alias after all that Docker and VPNs do before routing.</summary>
     public const string IngressAlias = "399";

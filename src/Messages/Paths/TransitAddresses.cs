@@ -43,6 +43,12 @@ public sealed class TransitAddresses
     /// <summary>The source of the packets that test a container's firewall. No link has index 0.</summary>
     public IPAddress Prober => ContainerOn(0);
 
+    /// <summary>
+    /// The destination of an ingress packet between two hosts. It is a reserved link-local multicast group, so a host
+    /// without MeshNet's rules neither delivers, forwards nor answers the packet.
+    /// </summary>
+    public IPAddress Masked => IPAddress.Parse(this == V4 ? "224.0.0.0" : "ff02::");
+
     /// <summary>What nftables calls the field that counts a packet's hops.</summary>
     public string Ttl => this == V4 ? "ip ttl" : "ip6 hoplimit";
 

@@ -49,7 +49,10 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
                where vtep is not null
                let isTunnelled = !paths.IsPlain(view.Self, host)
                where isTunnelled || hasIngress
-               select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container),
+               select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container)
+               {
+                   Unmasks = view.Nodes[host].Revision >= ProtocolRevision.PortOwners,
+               },
         ];
         IEnumerable<TransitPeer> edges = view.Edges.Where(edge => edge.Find(view.Self) is not null)
             .Select(edge => new TransitPeer(edge.PeerAddress, edge.PeerAddress, IsTunnelled: false, EdgeMtu));
@@ -114,6 +117,9 @@ public sealed record TransitPeer(IPAddress Address, IPAddress Vtep, bool IsTunne
 {
     /// <summary>The conntrack zone of the ingress connections that the peer forwards to this host.</summary>
     public ushort Zone { get; init; }
+
+    /// <summary>The peer takes ingress packets that are sent to <see cref="TransitAddresses.Masked"/>.</summary>
+    public bool Unmasks { get; init; }
 
     /// <summary>The conntrack mark of the connections that the peer routes to this host's containers.</summary>
     public uint Mark => Ipv4.ToUnit(Address);

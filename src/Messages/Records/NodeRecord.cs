@@ -78,7 +78,7 @@ public enum ProtocolRevision : byte
     /// <summary>Version 0.5.0: it knows the network option <c>single-interface</c>.</summary>
     SingleInterface = 6,
 
-    /// <summary>Version 0.6.0: it gives forwarded ingress only to containers that ask for it.</summary>
+    /// <summary>Version 0.6.0: it unmasks forwarded ingress, and gives it only to containers that ask for it.</summary>
     PortOwners = 7,
 }
 

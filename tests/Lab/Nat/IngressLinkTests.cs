@@ -182,6 +182,24 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
         Assert.Contains("packets 1 ", await Shell(Home, "nft list table netdev wiretap"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_flushed_ruleset_gives_no_visitor_to_a_published_port_of_the_same_number()
+    {
+        Afterwards(() => Nat[Home].Docker("rm", "-f", "site", "wiki-at-home"));
+        await Nat.Serve(Home, "wiki-at-home", "-p", "8030:80");
+        await Nat.Serve(Home, "site", "--network", NatLab.Network, $"--label=meshnet.ingress=8030:80@{Nat[Edge].Name}");
+        await Eventually.Prints("the port opens", () => Get(8030), page => page == "site", NatLab.Timeout);
+        string[] proxied = ["curl", "-sS", "-m", "2", "127.0.0.1:8030"];
+        Assert.Equal("site", (await Nat[Edge].Exec(proxied)).Output);
+        await KillDaemon(Home);
+        Afterwards(() => Shell(Home, "iptables-restore </run/saved"));
+
+        await Shell(Home, "iptables-save >/run/saved; nft flush ruleset");
+
+        Assert.Equal("wiki-at-home", await Shell(Home, "curl -sS -m 5 192.168.1.10:8030"));
+        Assert.All(await Task.WhenAll(Get(8030), Nat[Edge].Exec(proxied)), visit => visit.Complains("(28)"));
+    }
+
     private Task<CommandResult> Get(int port) => Nat.Lab.Outside("curl", "-sS", "-m", "3", $"{Nat[Edge].Address}:{port}");
 
     private Task<string> Remedy(string code)

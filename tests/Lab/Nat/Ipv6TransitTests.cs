@@ -146,6 +146,31 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
     }
 
     [LongFact]
+    public async Task Without_its_tables_a_host_gives_no_forwarded_client_to_its_own_programs()
+    {
+        await Serve(Neighbour, "hidden", 8014);
+        await Sees(Edge, 8014, client => client == Outside);
+        await KillDaemon(Neighbour);
+        Afterwards(() => Nat[Neighbour].Exec("nft", "delete table ip6 wiretap"));
+        _ = (await Nat[Neighbour].Exec("nft", """
+            delete table ip6 meshnet_transit
+            delete table ip6 meshnet_ingress
+            table ip6 wiretap {
+                chain arrived { type filter hook prerouting priority 0; tcp dport 8014 counter; }
+                chain delivered { type filter hook input priority 0; tcp dport 8014 counter; }
+            }
+            """)).Output;
+
+        (await Ask(Edge, 8014)).Complains("(28)");
+
+        Assert.DoesNotContain("packets 0 ", await Counted("arrived"), StringComparison.Ordinal);
+        Assert.Contains("packets 0 ", await Counted("delivered"), StringComparison.Ordinal);
+
+        async Task<string> Counted(string chain) =>
+            (await Nat[Neighbour].Exec("nft", $"list chain ip6 wiretap {chain}")).Output;
+    }
+
+    [LongFact]
     public async Task What_the_kernel_cannot_forward_is_proxied()
     {
         await Serve(Neighbour, "old", 8003, "0.0.0.0:80");
