@@ -75,7 +75,7 @@ internal static class Model
                 Servers = [.. all, .. callers],
                 Owners = [.. all, .. callers],
                 Source = SourceAt(client, host),
-                MayBeClosed = callers.Length > 0,
+                MayBeClosed = callers.Length > 0 || owners.Any(one => AnswersByIngress(one, client, host)),
             };
         }
     }
@@ -86,6 +86,13 @@ internal static class Model
         where client == Client.Internet && host == Topology.Edge && container.Egress == EgressModel.ThroughEdge
         where !Topology.IsAtHome(container.Host) && container.CallsPeerFrom(port.Number)
         select container.Name;
+
+    /// <summary>A called peer that also comes through another host has one path: docs/reference/ingress.md.</summary>
+    private static bool AnswersByIngress(Owner owner, Client client, int host) =>
+        owner.Container.Host == host
+        && client.IsAtHome == Topology.IsAtHome(host)
+        && owner.Container.CallsPeerFrom(owner.Mapping.Target)
+        && owner.Container.Ingress.Any(mapping => mapping.Port.IsUdp && mapping.Target == owner.Mapping.Target);
 
     private static int Distance(int host, int other) =>
         host == other ? 0 : Topology.IsAtHome(host) && Topology.IsAtHome(other) ? 1 : 2;
