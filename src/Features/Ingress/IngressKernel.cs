@@ -62,10 +62,12 @@ public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressK
         }
 
         _written = (open, uplinks);
+        int earlierEdits = result.Edits.Count;
         WriteRules(open, uplinks, isIncremental, result);
+        bool wereRulesRepaired = !isIncremental && result.Edits.Count > earlierEdits;
         if (!result.Faults.Any(fault => fault.Key == IngressRules.Table))
         {
-            result.Try(KernelObject.Entry, "conntrack", () => ports.DeleteStaleFlows(open));
+            result.Try(KernelObject.Entry, "conntrack", () => ports.DeleteStaleFlows(open, wereRulesRepaired));
         }
 
         result.Try(KernelObject.Link, "links", () => _containers.KeepOnly(containers));

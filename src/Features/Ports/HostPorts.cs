@@ -100,12 +100,16 @@ public sealed class HostPorts : IDisposable
     }
 
     /// <inheritdoc cref="PortFlows.Follow(PortTable)"/>
-    public void DeleteStaleFlows(ImmutableArray<IngressRoute> routes)
+    public void DeleteStaleFlows(ImmutableArray<IngressRoute> routes, bool wereRulesRepaired)
     {
         lock (_lock)
         {
             _flows.DeleteProxyReplies(_sockets.IngressPorts(range => range.Protocol == "udp"));
             _flows.Follow(_flows.Table.WithIngress(routes, IngressAddresses));
+            if (wereRulesRepaired)
+            {
+                _flows.RecheckIngress();
+            }
         }
     }
 

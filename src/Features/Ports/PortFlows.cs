@@ -49,6 +49,15 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
         _rechecks = changed.Any(claim => claim.Use == PortUse.Ingress) ? RechecksPerChange : _rechecks;
     }
 
+    /// <summary>Flows that began while the ingress rules were missing lead to the proxy, which hides clients.</summary>
+    /// <inheritdoc cref="Follow(PortTable)"/>
+    public void RecheckIngress()
+    {
+        PortTable table = Table;
+        Table = table.WithIngress([], []);
+        Follow(table);
+    }
+
     /// <summary>
     /// If the proxy replies just after a flow's entry was deleted, the kernel tracks a new flow from the port to the
     /// client. The client's datagrams then count as replies, which skip DNAT, and the client would stay with the proxy.

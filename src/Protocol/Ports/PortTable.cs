@@ -60,10 +60,14 @@ public sealed class PortTable
         return owner != former.OwnerOf(protocol, address, port) && owner?.Responders.Contains(responder) != true;
     }
 
-    /// <summary>A flow that reaches a target by its ingress link, as after an upgrade from 0.4.0, stays.</summary>
+    /// <summary>
+    /// A proxied target is left out, so that the claim changes when the kernel takes over from the proxy. A flow that
+    /// reaches a target by its ingress link, as after an upgrade from 0.4.0, stays.
+    /// </summary>
     private static ValueArray<IPAddress> RespondersOf(IngressRoute route, IEnumerable<IngressTarget> targets)
     {
-        IPAddress[] addresses = [.. targets.Select(target => target.Address).Distinct()];
+        IEnumerable<IngressTarget> translated = targets.Where(target => !target.IsProxied);
+        IPAddress[] addresses = [.. translated.Select(target => target.Address).Distinct()];
         IEnumerable<IPAddress> onLinks = route.Containers
             .Where(container => container.Addresses.Intersect(addresses).Any())
             .Select(container => container.OnLink)

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace MeshNet.Lab.Tests.Nat;
 
 /// <summary>Ingress to a container at home, while other programs change its host and its networks.</summary>
@@ -198,6 +200,48 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
 
         Assert.Equal("wiki-at-home", await Shell(Home, "curl -sS -m 5 192.168.1.10:8030"));
         Assert.All(await Task.WhenAll(Get(8030), Nat[Edge].Exec(proxied)), visit => visit.Complains("(28)"));
+    }
+
+    /// <summary>The proxy takes clients after a boot until Docker turns forwarding on, and after a flush.</summary>
+    [Theory]
+    [InlineData("sysctl -w net.ipv4.ip_forward=0", 8032)]
+    [InlineData("nft flush chain ip meshnet_ingress prerouting", 8034)]
+    public async Task A_udp_client_that_began_at_the_proxy_is_forwarded_once_the_kernel_can(string fault, int port)
+    {
+        const string Forward = "sysctl -w net.ipv4.ip_forward=1";
+        Afterwards(() => Shell(Edge, Forward));
+        (await Serve($"game{port}", port)).Dispose();
+        using Socket server = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf($"game{port}"));
+        server.Bind(new IPEndPoint(IPAddress.Any, port));
+        IPEndPoint entry = new(IPAddress.Parse(Nat[Edge].Address), port);
+        using Socket client = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace);
+        await client.ConnectAsync(entry);
+        string own = $"{client.LocalEndPoint}";
+        await Eventually.Becomes("the client is proxied", BeginAnew, seen => seen != "" && seen != own, NatLab.Timeout);
+
+        await Shell(Edge, Forward);
+
+        await Eventually.Becomes("the server sees the client", Ask, seen => seen == own, NatLab.Timeout);
+
+        async Task<string> BeginAnew()
+        {
+            await Shell(Edge, $"{fault}; conntrack -D -p udp --dport {port} || true");
+            return await Ask();
+        }
+
+        async Task<string> Ask()
+        {
+            using CancellationTokenSource limit = new(TimeSpan.FromSeconds(1));
+            await client.SendAsync(new byte[1]);
+            try
+            {
+                return $"{(await server.ReceiveFromAsync(new byte[1], entry, limit.Token)).RemoteEndPoint}";
+            }
+            catch (OperationCanceledException)
+            {
+                return "";
+            }
+        }
     }
 
     private Task<CommandResult> Get(int port) => Nat.Lab.Outside("curl", "-sS", "-m", "3", $"{Nat[Edge].Address}:{port}");
