@@ -164,7 +164,8 @@ public static class StatusCommand
 
         Line("docker", status.Docker);
         lines.Notices(
-            status.NoticeDetails.IsEmpty ? [.. status.Notices.Select(ProblemDetail.OfText)] : status.NoticeDetails);
+            status.NoticeDetails.IsEmpty ? [.. status.Notices.Select(ProblemDetail.OfText)] : status.NoticeDetails,
+            hasProblems: !status.ListProblems().IsEmpty);
         lines.End();
     }
 

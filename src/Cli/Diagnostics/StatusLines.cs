@@ -48,10 +48,12 @@ internal sealed class StatusLines(TextWriter output, bool isAbridged)
     }
 
     /// <summary>Of many notices, one of each of the first kinds is shown, and the rest are counted by code.</summary>
-    public void Notices(ImmutableArray<ProblemDetail> notices)
+    /// <param name="hasProblems">Then all of them are counted, because each one wraps over several lines.</param>
+    public void Notices(ImmutableArray<ProblemDetail> notices, bool hasProblems)
     {
+        int kindsShown = hasProblems ? 0 : ItemsMax - 1;
         ProblemDetail[] shown = Omits(notices.Length)
-            ? [.. notices.DistinctBy(notice => notice.Code).Take(ItemsMax - 1)]
+            ? [.. notices.DistinctBy(notice => notice.Code).Take(kindsShown)]
             : [.. notices];
         Array.ForEach(shown, notice => Line("notice", $"{notice}"));
         if (shown.Length < notices.Length)
@@ -61,7 +63,7 @@ internal sealed class StatusLines(TextWriter output, bool isAbridged)
                 let rest = kind.Value - shown.Count(notice => notice.Code == kind.Key)
                 where rest > 0
                 select $"{rest} {kind.Key}".TrimEnd();
-            Line("notice", $"and {string.Join(", ", counts)}");
+            Line("notice", $"not shown: {string.Join(", ", counts)}");
         }
     }
 
