@@ -96,6 +96,12 @@ public static class NodeListCommand
 
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} voters"));
         PrintRemovals(output, epoch);
+
+        // Scripts read the column STATUS, so it keeps the values of earlier versions.
+        foreach (NodeRow node in nodes.Where(node => node.BeingRemoved))
+        {
+            output.WriteLine($"{node.Name} is being removed: 'meshnet status' says what that waits for");
+        }
     }
 
     private static void PrintRemovals(TextWriter output, EpochRow epoch)

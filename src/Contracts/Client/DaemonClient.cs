@@ -91,7 +91,8 @@ public sealed class DaemonClient : IDisposable
         // .NET reports ENOENT on a socket as "cannot assign requested address".
         SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.AddressNotAvailable } =>
             $"the meshnet daemon is not running on this host, or is still starting (nothing is listening on {_socketPath}): "
-            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root",
+            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root. "
+            + "If it does not stay up, 'journalctl -u meshnet' says why",
         ArgumentException => $"{_socketPath} is too long for a socket path (107 bytes at most): correct --socket",
         SocketException { SocketErrorCode: SocketError.AccessDenied } =>
             $"only root may use the daemon's socket {_socketPath}: put 'sudo' before the command",

@@ -53,7 +53,9 @@ internal static class JoinAdvice
     /// <summary>A line for a host with <c>advertise-external</c>; none for others.</summary>
     public static IEnumerable<string> External(RunningMesh mesh, MeshNetSettings settings) => mesh.ExternalGiven is not { } given ? [] :
     [
-        $"this host advertises {new ExternalAddress(given, mesh.Underlay.Address.Address)} in place of {mesh.Underlay.Own}, also after a restart: UDP ports "
+        $"this host advertises {new ExternalAddress(given, mesh.Underlay.Address.Address)}"
+        + (mesh.Underlay.Own.Equals(mesh.Underlay.Address.Address) ? "" : $" in place of {mesh.Underlay.Own}")
+        + ", also after a restart: UDP ports "
         + $"{mesh.Underlay.Address.Port}, {settings.VxlanPort} and {settings.Tunnel.Port} and TCP port {mesh.Underlay.Address.Port} must reach it from there",
     ];
 

@@ -87,10 +87,13 @@ internal static class JoinContacts
         }
 
         string joined = $"already joined: this host is in mesh {mesh.Identity.Node.Cluster.ToShortString()}";
+        string ignored = command.Replace.Length == 0 ? "" : ". --replace applies only while a host joins: "
+            + "to remove a former identity now, find its id in 'meshnet node ls --all', "
+            + "and run 'meshnet node rm ID --assert-off'";
         return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
             ? $"{joined}. It now looks for other hosts of the mesh at {called}: "
-                + "'meshnet node ls' shows those that answer"
-            : $"{joined}, and nothing was changed";
+                + $"'meshnet node ls' shows those that answer{ignored}"
+            : $"{joined}, and nothing was changed{ignored}";
     }
 
     /// <summary>Of several addresses, only those that accept connections: a failed join takes seconds to time out and undo.</summary>

@@ -88,7 +88,7 @@ internal sealed class PathEncryptor(MeshPresence presence)
                select host.Value.Name,
         ];
         string change = near.Length == 0 ? ""
-            : $". If {Printable.List([.. near])} is on this LAN, that path soon becomes unencrypted: "
+            : $". Paths within a LAN soon become unencrypted, which may apply to {Printable.List([.. near])}: "
                 + "see 'meshnet node ls'";
         string summary = $"paths: {string.Join("; ", kinds)}{advice}{change}";
         return view.Nodes.Count < 2

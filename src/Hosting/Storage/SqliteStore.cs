@@ -255,7 +255,7 @@ public sealed class SqliteStore : IDurableStore, IDisposable
         Execute("PRAGMA synchronous = FULL");
         if (Query("PRAGMA quick_check(1)") is string health and not "ok")
         {
-            throw new StoreException(SqliteErrors.Damaged(FilePath, health));
+            throw new StoreException(SqliteErrors.Damaged(FilePath, health.ReplaceLineEndings(" ")));
         }
 
         return (int)(long)Query("PRAGMA user_version")!;

@@ -21,7 +21,8 @@ public sealed class DaemonClientTests : IDisposable
         Assert.Equal(1, exit);
         Assert.Equal(
             $"meshnet: the meshnet daemon is not running on this host, or is still starting (nothing is listening on {SocketPath}): "
-            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root\n",
+            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root. "
+            + "If it does not stay up, 'journalctl -u meshnet' says why\n",
             words);
     }
 

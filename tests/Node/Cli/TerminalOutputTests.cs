@@ -51,13 +51,14 @@ public sealed class TerminalOutputTests : IDisposable
     public async Task The_status_of_a_full_host_fits_a_screen_and_scripts_get_every_line()
     {
         int[] hundred = [.. Enumerable.Range(1, 100)];
-        Answer(s_status with
+        StatusReport full = s_status with
         {
             Published = [.. hundred.Select(number => new PublishedRow($"c{number}", 80, "tcp", $"0.0.0.0:{number}"))],
             Paths = [.. hundred.Select(number => new WayRow($"n{number}", "far", "", number > 1 ? "" : "of a router"))],
             ProblemDetails = [.. hundred.Select(number => Detail("common", number)), Detail("rare", 1)],
             NoticeDetails = [.. hundred.Select(number => Detail("usual", number)), Detail("odd", 1), Detail("last", 1)],
-        });
+        };
+        Answer(full);
 
         string[] read = await RunAsync(isTerminal: true, "status");
 
@@ -66,10 +67,9 @@ public sealed class TerminalOutputTests : IDisposable
         Assert.Equal(
             [
                 "path:       99 direct, 1 through VXLAN", "port:       100 published", "docker:     version 28",
-                "notice:     c1 [usual]", "notice:     c1 [odd]", "notice:     and 99 usual, 1 last",
-                "Long lists are summed up: --full shows everything.",
+                "notice:     not shown: 100 usual, 1 odd, 1 last", "Long lists are summed up: --full shows everything.",
             ],
-            read[^7..]);
+            read[^5..]);
         string[][] unabridged = [await RunAsync(false, "status"), await RunAsync(true, "status", "--full")];
         foreach (string[] whole in unabridged)
         {
@@ -79,6 +79,11 @@ public sealed class TerminalOutputTests : IDisposable
             Assert.Equal(102, whole.Count(line => line.StartsWith("notice: ", StringComparison.Ordinal)));
             Assert.Equal("notice:     c1 [last]", whole[^1]);
         }
+
+        Answer(full with { ProblemDetails = [] });
+        Assert.Equal(
+            ["notice:     c1 [usual]", "notice:     c1 [odd]", "notice:     not shown: 99 usual, 1 last"],
+            (await RunAsync(isTerminal: true, "status"))[^4..^1]);
 
         static ProblemDetail Detail(string code, int number) => ProblemDetail.OfText($"c{number}") with { Code = code };
     }
@@ -91,6 +96,8 @@ public sealed class TerminalOutputTests : IDisposable
 
         Assert.Matches("^office +being removed ", (await RunAsync(isTerminal: true, "node", "ls"))[2]);
         Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "status", "--all"))[0]);
+        Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "node", "ls", "--all"))[^1]);
+        Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: false, "node", "ls"))[^1]);
     }
 
     [Fact]

@@ -21,8 +21,10 @@ public sealed class RepeatedJoinTests : DaemonTest
         await daemon.JoinAsync(Join, default);
         _world.Disk.Refuses = _ => true;
 
-        Assert.StartsWith("already joined", await daemon.JoinAsync(Join with { Address = "192.0.2.99", Replace = "former" }, default), StringComparison.Ordinal);
+        string answer = await daemon.JoinAsync(Join with { Address = "192.0.2.99", Replace = "former" }, default);
 
+        Assert.StartsWith("already joined", answer, StringComparison.Ordinal);
+        Assert.EndsWith("run 'meshnet node rm ID --assert-off'", answer, StringComparison.Ordinal);
         Assert.Single(_world.Node.Asked.OfType<JoinCluster>());
         Assert.Empty(_world.Node.Asked.OfType<RemoveNodes>());
     }

@@ -61,7 +61,8 @@ internal static class ProblemExamples
             "network {back} ignores {}-p (ports) of container {db}, because it is internal",
         ["route-unavailable"] = "no route to {172.18.0.0/16}, bridge {docker0} of {docker-node2}: another exported bridge overlaps it. Give one of them another subnet",
         ["daemon-unavailable"] = "the meshnet daemon is not running on this host, or is still starting (nothing is listening on {/run/meshnet/meshnet.sock}): "
-            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root",
+            + "start it with 'systemctl start meshnet', or with 'meshnet node' as root. "
+            + "If it does not stay up, 'journalctl -u meshnet' says why",
         ["ports-untested"] = Ufw + ", and no other host has tested whether {}UDP and TCP {7947} (gossip) and UDP {7948} (VXLAN){} are open",
         ["port-closed"] = Ufw + ", and UDP {7948} arrives from no other host",
         ["client-port-untested"] = Ufw + ", and no client is connected to show that UDP {7950} is open",
