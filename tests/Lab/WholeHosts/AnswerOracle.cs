@@ -110,7 +110,7 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
 
         if (problems.Count == 0 && (isBroken || world.Rival is not null))
         {
-            return [new("status", "no host has a problem, although a promise is broken", [])];
+            return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];
         }
 
         return

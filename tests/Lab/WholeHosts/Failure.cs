@@ -30,11 +30,13 @@ internal sealed record Failure(Plan Plan, Step[] Played, Finding[] Findings)
         static string Commands(Plan plan) => string.Join('\n', plan.Steps().SelectMany(step => step.Lines));
     }
 
-    public IEnumerable<string> Summary() =>
-    [
-        $"{Findings.Length} findings after {string.Join(", ", Played.Select(step => step.Title))}",
-        .. Findings.Where((finding, index) => index < FindingsMax || finding.Probe is null).Select(one => $"  {one}"),
-    ];
+    public IEnumerable<string> Summary()
+    {
+        Finding[] shown = [.. Findings.Where((finding, index) => index < FindingsMax || finding.Probe is null)];
+        string count = shown.Length < Findings.Length ? $"{shown.Length} of {Findings.Length}" : $"{shown.Length}";
+        string steps = string.Join(", ", Played.Select(step => step.Title));
+        return [$"{count} findings after {steps}", .. shown.Select(one => $"  {one}")];
+    }
 
     /// <summary>The question follows every step, because an event can break only a UDP flow that exists.</summary>
     public IEnumerable<string> Script()
@@ -42,8 +44,10 @@ internal sealed record Failure(Plan Plan, Step[] Played, Finding[] Findings)
         Line look = Findings[0].Probe is { } probe
             ? probe.Client.Ask(probe.Question(AddressCommand(probe.Target)))
             : new(null, "for host in 1 2 3; do lab/docker $host ps -a; lab/meshnet $host status; done");
-        return Played.SelectMany(step => (string[])
+        IEnumerable<string> steps = Played.SelectMany(step => (string[])
             [$"# {step.Title}", .. step.Lines.Select(line => $"{line}"), $"sleep 10; {look}"]);
+        string finding = $"{Findings[0]}".ReplaceLineEndings(" ");
+        return [.. steps, $"# Here the test found: {finding}", "# lab/down removes the lab."];
     }
 
     /// <summary>A container's address differs from run to run, so the script asks the container for it.</summary>

@@ -14,16 +14,20 @@ public sealed class PlanRunner : IAsyncLifetime
 
     internal string[] SetUp =>
     [
-        $"lab/up {_lab.Hosts.Count} {string.Join(' ', Topology.LabOptions)} "
-            + $"--engine {Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "newest"}",
+        $"lab/up {_lab.Hosts.Count} {string.Join(' ', Topology.LabOptions)} --engine {Engine}",
         $"{s_prepare}",
     ];
+
+    private static string Engine => Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "newest";
 
     private static bool IsOnLastRelease => Environment.GetEnvironmentVariable("MESHNET_TESTS_LAST_RELEASE") == "yes";
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _lab.DisposeAsync();
+
+    internal static string CommandFor(int seed) => (IsOnLastRelease ? "MESHNET_TESTS_LAST_RELEASE=yes " : "")
+        + $"tests/run --hosts 1 --seed {seed} --engine {Engine}";
 
     /// <returns>Null if the hosts agreed with the model after every step.</returns>
     internal async Task<Failure?> Play(Plan plan)

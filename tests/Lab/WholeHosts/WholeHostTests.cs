@@ -25,7 +25,8 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
         Failure smallest = await failure.Shrink(runner.Play, ReplaysMax);
         string[] report =
         [
-            $"seed {seed} failed; to repeat it: tests/run --hosts 1 --seed {seed}",
+            $"seed {seed} failed; to repeat it: {PlanRunner.CommandFor(seed)}",
+            "See docs/internals/generated-hosts.md for the hosts, clients and events.",
             .. smallest.Summary(),
             $"Commands with {smallest.Plan.Containers.Length} of its {failure.Plan.Containers.Length} containers:",
             .. runner.SetUp,
