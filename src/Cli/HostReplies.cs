@@ -76,6 +76,9 @@ internal static class HostReplies
             throw new CliException("the daemon of this host timed out while querying the other hosts: see 'meshnet status' and its log");
         }
     }
+
+    public static string DescribeRemoval(string host) =>
+        $"{host} is being removed: 'meshnet status' says what that waits for";
 }
 
 /// <summary>What one host answered.</summary>
@@ -92,7 +95,7 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
     /// <summary>Why there is no answer, as a sentence with the host's name.</summary>
     public string Silence => this switch
     {
-        { IsBeingRemoved: true } => $"{Host} is being removed: 'meshnet status' says what that waits for",
+        { IsBeingRemoved: true } => HostReplies.DescribeRemoval(Host),
         { ErrorNamesHost: true } => Line.Error ?? Host,
         _ => $"{Host}: {Line.Error}",
     };

@@ -100,7 +100,7 @@ public static class NodeListCommand
         // Scripts read the column STATUS, so it keeps the values of earlier versions.
         foreach (NodeRow node in nodes.Where(node => node.BeingRemoved))
         {
-            output.WriteLine($"{node.Name} is being removed: 'meshnet status' says what that waits for");
+            output.WriteLine(HostReplies.DescribeRemoval(node.Name));
         }
     }
 
