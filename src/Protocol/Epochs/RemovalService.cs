@@ -189,7 +189,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         string needed = $"{coordinator.NeededVoters} of the {coordinator.VoterCount}";
         string completion = EpochProblems.Deadlock(context.Epochs.Current!.Voters, [.. UndecidedLockouts()])
             ?? $"the removal is completed when {needed} voters can be reached";
-        IEnumerable<string> sentences = wanted.Targets.Select(target => $"{target.Name} is locked out")
+        IEnumerable<string> sentences = wanted.Targets.Select(target => $"{TitleOf(target)} is locked out")
             .Append(completion)
             .Concat(wanted.Targets.SelectMany(Admitted))
             .Concat(Unaware(wanted.Targets));
@@ -268,12 +268,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     private IEnumerable<string> Admitted(RemovalTarget target) =>
         context.Admissions.AdmittedBy(target.Node).Select(context.Table.NameOf).Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } hosts
-            ? [$"{target.Name} let in {string.Join(", ", hosts)}: remove any that you do not know"]
+            ? [$"{TitleOf(target)} let in {string.Join(", ", hosts)}: remove any that you do not know"]
             : [];
 
     private string NoMajority(PendingRemoval wanted)
     {
-        string names = string.Join(", ", wanted.Targets.Select(target => target.Name));
+        string names = string.Join(", ", wanted.Targets.Select(TitleOf));
         if (context.Epochs.Current is null)
         {
             return $"{names} cannot be removed: this host does not know the mesh's voters yet; try again when 'meshnet status' shows other hosts";

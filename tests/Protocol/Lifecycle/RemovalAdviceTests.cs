@@ -66,6 +66,22 @@ public sealed class RemovalAdviceTests
     }
 
     [Fact]
+    public void Without_a_majority_a_namesake_of_this_host_is_also_called_former()
+    {
+        LockoutMesh mesh = new(4);
+        Array.ForEach([2, 3], mesh.Cluster.Stop);
+        mesh.Describe(0, record => record with { Name = "host3" });
+        mesh.Pass(15);
+        RemoveNodes removal = new([$"{mesh.Cluster.Nodes[2]}"], AssertOff: false);
+
+        long request = mesh.Cluster.Send(0, removal);
+        mesh.Pass(15);
+
+        Assert.Contains("removing the former host3 needs", Assert.IsType<Refused>(mesh.Cluster.Answer(request)).Reason);
+        Assert.StartsWith("the former host3 is locked out", Run(mesh, removal with { Force = true }));
+    }
+
+    [Fact]
     public void A_replacement_accepts_an_unknown_id_but_not_an_unknown_name()
     {
         LockoutMesh mesh = new(3);
