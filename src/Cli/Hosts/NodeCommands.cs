@@ -19,9 +19,13 @@ public static class NodeListCommand
             NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
             EpochRow epoch = await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation).ConfigureAwait(false);
             TextWriter screen = parsed.InvocationConfiguration.Output;
+            string exclusion = parsed.GetValue(context.Json)
+                ? ""
+                : await DescribeExclusionAsync(daemon, nodes, cancellation).ConfigureAwait(false);
             if (context.IsTerminal(screen) && !parsed.GetValue(all) && !parsed.GetValue(context.Json))
             {
                 NodeOverview.Print(screen, nodes);
+                PrintIfAny(screen, exclusion);
                 PrintRemovals(screen, epoch);
                 return;
             }
@@ -36,9 +40,34 @@ public static class NodeListCommand
                 error = $"uptime, memory and clocks are not known: {failure.Message}";
             }
 
-            context.Show(parsed, nodes, ModelJson.Default.NodeRowArray, output => Print(output, nodes, epoch, error));
+            context.Show(
+                parsed, nodes, ModelJson.Default.NodeRowArray, output => Print(output, nodes, epoch, error, exclusion));
         }));
         return command;
+    }
+
+    /// <summary>The other hosts ignore one that is removed or shut out, so it takes them for dead.</summary>
+    private static async Task<string> DescribeExclusionAsync(
+        DaemonClient daemon, NodeRow[] nodes, CancellationToken cancellation)
+    {
+        if (!nodes.Any(node => node is { Self: false, Status: "dead" or "suspect" }))
+        {
+            return "";
+        }
+
+        StatusReport status = await daemon
+            .GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+        return status.State is HostState.Removed or HostState.ShutOut
+            ? $"this host is {status.State}, so it cannot tell which hosts are running: see 'meshnet status'"
+            : "";
+    }
+
+    private static void PrintIfAny(TextWriter output, string line)
+    {
+        if (line.Length > 0)
+        {
+            output.WriteLine(line);
+        }
     }
 
     private static async Task<NodeRow[]> WithVitalsAsync(DaemonClient daemon, NodeRow[] nodes, TimeSpan timeout, CancellationToken cancellation)
@@ -67,7 +96,7 @@ public static class NodeListCommand
         return new(vitals.UptimeSeconds, vitals.MemoryBytes, isKnown ? (long)ahead.TotalMilliseconds : 0);
     }
 
-    private static void Print(TextWriter output, NodeRow[] nodes, EpochRow epoch, string error)
+    private static void Print(TextWriter output, NodeRow[] nodes, EpochRow epoch, string error, string exclusion)
     {
         Table.Print(
             output,
@@ -89,18 +118,17 @@ public static class NodeListCommand
                 NodeOverview.RoundTripOf(node),
                 NodeOverview.EncryptionOf(node),
             }));
-        if (error.Length > 0)
-        {
-            output.WriteLine(error);
-        }
-
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} voters"));
+        PrintIfAny(output, error);
+        PrintIfAny(output, exclusion);
+        string voters = epoch.Voters == 1 ? "voter" : "voters";
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} {voters}"));
         PrintRemovals(output, epoch);
 
         // Scripts read the column STATUS, so it keeps the values of earlier versions.
         foreach (NodeRow node in nodes.Where(node => node.BeingRemoved))
         {
-            output.WriteLine(HostReplies.DescribeRemoval(node.Name));
+            // Its replacement may have the same name.
+            output.WriteLine(HostReplies.DescribeRemoval($"{node.Name} ({node.Id[..8]})"));
         }
     }
 

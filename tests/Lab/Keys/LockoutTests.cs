@@ -133,6 +133,7 @@ public sealed class LockoutTests : IAsyncLifetime
         // It boots from its own disk, hears of its removal under the retired key, and withdraws.
         _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
         await Says(Stolen, "was removed from the mesh", "status");
+        await Says(Stolen, "this host is removed, so it cannot tell which hosts are running", "node", "ls");
         await Eventually.Prints("its addresses pass on", () => First.MeshNet("node", "ls"), text => !text.Contains("withdrawal", StringComparison.Ordinal), Timeout);
         (await Stolen.MeshNet("token")).Complains("was removed");
         await Blank(Stolen);

@@ -91,13 +91,40 @@ public sealed class TerminalOutputTests : IDisposable
     [Fact]
     public async Task A_host_that_is_being_removed_is_not_called_dead_or_unreachable()
     {
+        Answer(s_status);
         Answer(s_home, s_office with { Status = "dead", BeingRemoved = true });
         _answers["/meshnet/all/status"] = """{"Host":"office","Node":"22222222","Error":"office is unreachable"}""";
 
         Assert.Matches("^office +being removed ", (await RunAsync(isTerminal: true, "node", "ls"))[2]);
         Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "status", "--all"))[0]);
-        Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "node", "ls", "--all"))[^1]);
-        Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: false, "node", "ls"))[^1]);
+        const string Removal = "office (22222222) is being removed";
+        Assert.StartsWith(Removal, (await RunAsync(isTerminal: true, "node", "ls", "--all"))[^1]);
+        Assert.StartsWith(Removal, (await RunAsync(isTerminal: false, "node", "ls"))[^1]);
+    }
+
+    [Theory]
+    [InlineData(HostState.Removed, 1)]
+    [InlineData(HostState.ShutOut, 1)]
+    [InlineData(HostState.Ready, 0)]
+    public async Task A_host_that_the_others_ignore_says_that_they_may_be_running(string state, int lines)
+    {
+        Answer(s_status with { State = state });
+        Answer(s_home, s_office with { Status = "dead" });
+
+        foreach (bool isTerminal in new[] { true, false })
+        {
+            string[] read = await RunAsync(isTerminal, "node", "ls");
+            Assert.Equal(lines, read.Count(line => line.StartsWith($"this host is {state}, so it cannot tell")));
+        }
+    }
+
+    [Fact]
+    public async Task One_voter_is_singular()
+    {
+        Answer(s_home);
+        _answers["/meshnet/epoch"] = """{"Epoch":4,"Voters":1,"Removals":[]}""";
+
+        Assert.Equal("epoch 4, 1 voter", (await RunAsync(isTerminal: false, "node", "ls"))[^1]);
     }
 
     [Fact]
@@ -168,6 +195,7 @@ public sealed class TerminalOutputTests : IDisposable
     [Fact]
     public async Task Two_hosts_of_one_name_are_told_apart_by_their_ids()
     {
+        Answer(s_status);
         Answer(s_home, s_office, s_office with { Id = "33333333", Status = "dead" });
 
         Assert.Matches("^33333333 +office +dead ", (await RunAsync(isTerminal: true, "node", "ls"))[3]);
