@@ -53,6 +53,7 @@ public sealed class SeedTests
     [InlineData(3181759171, 4, true)] // A rotation leaves out a joiner that has no state yet.
     [InlineData(1210139299, 3)] // A user's network is served in place of a mirror, and gets containers at once.
     [InlineData(2351677989, 3, true)] // Two creations overlap, so one engine has both networks of a name conflict.
+    [InlineData(977655239, 9)] // A container fails to start while its network is missing, and again when that returns.
     [InlineData(2371272287, 3, true)] // Two networks share a subnet, and an engine refuses the mirror of one of them.
     [InlineData(330798756, 3, true)] // A container waits on a redefinition, while the old network is in use beside it.
     [InlineData(889335172, 5)] // A host withdraws without having the epoch that removes it, and restarts.

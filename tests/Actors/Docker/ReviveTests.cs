@@ -88,6 +88,44 @@ public sealed class ReviveTests : EngineTestKit
     }
 
     [Fact]
+    public void One_outside_the_mesh_is_looked_at_once()
+    {
+        Stopped("always", "bridge", PluginMissing);
+        Start();
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.Single(Engine.Calls, call => call == "inspect c");
+    }
+
+    [Fact]
+    public void One_whose_network_was_missing_is_started_when_that_returns()
+    {
+        Stopped("always", "back", "network back not found");
+        Start();
+        Assert.DoesNotContain("start c", Engine.Calls);
+
+        Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('b'), "back", Mesh.Net(8)));
+        Advance(TimeSpan.FromSeconds(31));
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void One_that_depends_on_a_container_whose_network_was_missing_is_started_when_that_returns()
+    {
+        (string web, string pod) = (Mesh.EngineId('c'), Mesh.EngineId('d'));
+        Stopped("always", "bridge", "cannot join network of a non running container");
+        Engine.Details[web] = Engine.Details[web] with { Dependencies = [pod] };
+        Engine.Containers.Add(Mesh.Container('d', "pod", running: false, mode: "back"));
+        Engine.Details[pod] = Mesh.Details('d', "pod", process: 0);
+        Start();
+
+        Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('b'), "back", Mesh.Net(8)));
+        Engine.Details[pod] = Mesh.Details('d', "pod", process: 7);
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: pod));
+        Advance(TimeSpan.FromSeconds(31));
+        Assert.Contains("start c", Engine.Calls);
+    }
+
+    [Fact]
     public void One_that_was_refused_at_its_very_first_start_is_left_to_whoever_was_told()
     {
         Stopped("always", "demo", PluginMissing);

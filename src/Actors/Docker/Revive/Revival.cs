@@ -2,8 +2,11 @@ namespace MeshNet.Actors.Docker.Revive;
 
 internal enum RevivalState
 {
-    /// <summary>It is gone, has no restart policy, or needs no mesh network.</summary>
+    /// <summary>It is on a mesh network, but is gone or has no restart policy.</summary>
     LeftAlone,
+
+    /// <summary>It is on no mesh network of the listing, and has no restart policy or no dependency on one.</summary>
+    OutsideMesh,
 
     /// <summary>Docker may still try to restart it, and fail.</summary>
     MayRestart,
@@ -28,8 +31,10 @@ internal sealed class Revival(IEngine engine, EngineListing listing, RequiredNet
         ["plugin", "remote: ", "network", "endpoint", EngineNames.Driver];
     private static readonly string[] s_dependencyErrors = ["non running container", "is not running", "is restarting"];
 
-    private readonly HashSet<string> _inMesh =
-        [.. listing.MeshContainers.Select(container => container.Id), .. required.ById.Keys];
+    private readonly HashSet<string> _inMesh = [.. InMesh(listing, required)];
+
+    public static IEnumerable<string> InMesh(EngineListing listing, RequiredNetworks required) =>
+        listing.MeshContainers.Select(container => container.Id).Concat(required.ById.Keys);
 
     /// <summary>Starts them one at a time, so that the plugin can tell which one requests an address.</summary>
     public async Task<ImmutableArray<RevivalOutcome>> RunAsync(ImmutableArray<string> ids)
@@ -63,7 +68,7 @@ internal sealed class Revival(IEngine engine, EngineListing listing, RequiredNet
         if (container is not { RestartPolicy: "always" or "unless-stopped" or "on-failure" }
             || !await NeedsMeshAsync(container, new(StringComparer.Ordinal)))
         {
-            return new(id, RevivalState.LeftAlone);
+            return new(id, _inMesh.Contains(id) ? RevivalState.LeftAlone : RevivalState.OutsideMesh);
         }
 
         bool lackedNetwork = _inMesh.Contains(id) && HasFailed(container, s_networkErrors);

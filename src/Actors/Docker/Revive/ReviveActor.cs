@@ -22,6 +22,9 @@ internal sealed class ReviveActor : WorkQueueActor
     /// </summary>
     private readonly SortedSet<string> _leftStopped = new(StringComparer.Ordinal);
 
+    /// <summary>Those of <see cref="_leftStopped"/> that were on no mesh network when they were checked.</summary>
+    private readonly SortedSet<string> _outsideMesh = new(StringComparer.Ordinal);
+
     /// <summary>Containers that wait for another one. They are checked again after every start.</summary>
     private readonly SortedSet<string> _waiting = new(StringComparer.Ordinal);
 
@@ -66,7 +69,8 @@ internal sealed class ReviveActor : WorkQueueActor
 
     private void OnListed(EngineListing listing)
     {
-        if (listing.First)
+        // When a removed network returns, its stopped containers are in the mesh again without an event of their own.
+        if (listing.First || (_required is not null && _outsideMesh.Overlaps(Revival.InMesh(listing, _required))))
         {
             _leftStopped.Clear();
         }
@@ -77,6 +81,7 @@ internal sealed class ReviveActor : WorkQueueActor
         IEnumerable<EngineContainer> stopped = concerned.Where(one => one is { Running: false, IsNewOrRemoved: false });
         _stopped = new(stopped.Select(one => one.Id), StringComparer.Ordinal);
         _leftStopped.IntersectWith(_stopped);
+        _outsideMesh.IntersectWith(_leftStopped);
         foreach (string id in _stopped.Except(_leftStopped).Where(id => Queue.Failures(id) == 0))
         {
             Queue.Add(id);
@@ -128,6 +133,10 @@ internal sealed class ReviveActor : WorkQueueActor
         {
             case RevivalState.LeftAlone:
                 _leftStopped.Add(id);
+                break;
+            case RevivalState.OutsideMesh:
+                _leftStopped.Add(id);
+                _outsideMesh.Add(id);
                 break;
             case RevivalState.Waiting:
                 _waiting.Add(id);
