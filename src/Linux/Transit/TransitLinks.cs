@@ -30,7 +30,10 @@ public sealed class TransitLinks(OverlayHost host)
     {
         ArgumentNullException.ThrowIfNull(plan);
         KernelResult result = new();
-        foreach (IGrouping<bool, TransitPeer> peers in plan.Peers.GroupBy(peer => peer.IsTunnelled))
+
+        // The tunnel's link comes first, so that it has given up the shared MAC when the plain link is created.
+        IEnumerable<TransitPeer> ordered = plan.Peers.OrderByDescending(peer => peer.IsTunnelled);
+        foreach (IGrouping<bool, TransitPeer> peers in ordered.GroupBy(peer => peer.IsTunnelled))
         {
             result.Try(KernelObject.Link, NameOf(peers.Key), () =>
             {
@@ -130,15 +133,17 @@ public sealed class TransitLinks(OverlayHost host)
         string name = NameOf(isTunnel);
         bool hasIpv6 = plan.CarriesIpv6(isTunnel);
         IPAddress[] addresses = hasIpv6 ? [plan.Address, TransitPlan.Ipv6Of(plan.Address)] : [plan.Address];
+        MacAddress wire = TransitPlan.MacOf(plan.Address);
+        bool isSecond = isTunnel && Netlink.Links.Find(NameOf(isTunnel: false)) is not null;
         NewLink template = new()
         {
             Name = name,
             Mtu = plan.LinkMtu(isTunnel),
-            Mac = TransitPlan.MacOf(plan.Address),
+            Mac = isSecond ? WireMac.LocalOf(wire) : wire,
             Group = OverlayNames.LinkGroup,
             Namespace = isTunnel ? host.Namespace : null,
         };
-        MacAddress?[] macs = [template.Mac, WireMac.LocalOf(TransitPlan.MacOf(plan.Address))];
+        MacAddress?[] macs = [wire, WireMac.LocalOf(wire)];
         PlannedLink link = new(name)
         {
             // The device's UDP socket stays in the namespace that created it.
