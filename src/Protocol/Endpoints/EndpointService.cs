@@ -240,6 +240,15 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
                 return;
             }
 
+            if (Find(asked.Endpoint) is { } faster)
+            {
+                // An earlier request for this endpoint was granted while this one waited for a block of addresses.
+                allocator.Hold(granted, context.Now);
+                allocator.Forget(asked.ContainerId);
+                Confirm(request, faster);
+                return;
+            }
+
             OwnEndpoint endpoint = Make(asked.Endpoint, network.Id, allocator, granted, asked.Mac);
             endpoint = endpoint with
             {
