@@ -62,13 +62,11 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(Projects + 1, plan.GetProperty("Containers").GetArrayLength());
         Assert.Empty(await Node1.Networks());
 
-        CommandResult first = await Apply(Node1);
+        CommandResult first = await ConvertWithAnyCompose(Node1);
         Assert.Contains("proxy is a mesh network", first.Output, StringComparison.Ordinal);
         await SecondHostIsTold();
-        _ = (await Apply(Node2)).Output;
+        _ = (await ConvertWithAnyCompose(Node2)).Output;
         await Serves([.. Sites(1), .. Sites(2)]);
-        Figures.Print(
-            $"import: a bridge with {Projects + 1} containers was converted in {first.Took.TotalSeconds:0.0} s");
 
         _ = (await Compose(Node2, Sites(2)[0], "down")).Output;
         _ = (await Compose(Node2, Sites(2)[0], "up -d")).Output;
@@ -185,6 +183,28 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
 
     private static Task<CommandResult> Apply(LabHost host, params string[] flags) =>
         host.Exec(LabTimeout.With(TimeSpan.FromMinutes(3)), ["meshnet", .. s_apply, .. flags]);
+
+    /// <summary>Compose 2.19 to 2.29 refers to the bridge by its id. Then this does what the refusal says.</summary>
+    private static async Task<CommandResult> ConvertWithAnyCompose(LabHost host)
+    {
+        string[] sites = Sites(host.Number);
+        string container = (await Compose(host, sites[0], "ps -q")).Output;
+        string mode = (await host.Docker("inspect", "-f", "{{.HostConfig.NetworkMode}}", container)).Output;
+        CommandResult result = await Apply(host);
+        if (mode == "proxy")
+        {
+            Figures.Print($"import: the bridge of {host.Name} was converted in {result.Took.TotalSeconds:0.0} s");
+            return result;
+        }
+
+        result.Complains("nothing was changed", "'docker compose down'");
+        await Task.WhenAll(sites.Select(async site => _ = (await Compose(host, site, "down")).Output));
+        await Sh(host, "docker ps -q | xargs -r docker stop");
+        result = await Apply(host);
+        await Task.WhenAll(sites.Select(async site => _ = (await Compose(host, site, "up -d")).Output));
+        await Sh(host, "docker ps -aq | xargs docker start");
+        return result;
+    }
 
     private static async Task<JsonElement> Plan(LabHost host) =>
         JsonSerializer.Deserialize<JsonElement>((await host.MeshNet([.. s_apply[..^1], "--json"])).Output)[0];

@@ -112,8 +112,9 @@ internal static class Moves
             {
                 findings.Block(
                     "created-by-id",
-                    $"container {container.Name} was created with the network's id instead of its name, and could not "
-                        + "start without that id: create it again with the name, or with a current Compose");
+                    $"container {container.Name} was created with the network's id instead of its name, as Compose "
+                        + "2.19 to 2.29 does, and could not start without that id: remove it, as with "
+                        + "'docker compose down', and create it again afterwards");
             }
         }
     }
