@@ -87,10 +87,15 @@ public sealed class FlowCacheTests : IDisposable
     public void Two_floods_lose_nothing_while_the_link_is_down()
     {
         _ = PingAfter(0, $"ip link set {HostEnd} down");
-        string report = _lab.Containers[0].Execute("bash", "-c", """
-            for flood in 1 2; do ping -q -f -c 20000 -W 1 10.0.0.2 & done; wait
-            """);
-        Assert.True(Regex.Count(report, " 20000 received") == 2, report);
+        long before = Replies();
+        _lab.Containers[0].Execute("bash", "-c", "for flood in 1 2; do ping -q -f -c 20000 -W 1 10.0.0.2 & done; wait");
+        _ = Eventually.Holds(() => Replies() - before >= 40000);
+        Assert.Equal(40000, Replies() - before);
+
+        // Not ping's own count: the other flood's replies can fill its raw socket before it has set a filter.
+        long Replies() => long.Parse(
+            Regex.Match(_lab.Containers[0].Execute("nstat", "-asz", "IcmpInEchoReps"), @" \d+").Value,
+            CultureInfo.InvariantCulture);
     }
 
     [TcxFact]
