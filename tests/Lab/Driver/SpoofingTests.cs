@@ -58,7 +58,9 @@ public sealed class SpoofingTests(DockerLab lab) : LabTest(lab)
         for (int round = 0; round < 5; round++)
         {
             _ = (await Node1.Docker("run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "1", peer.Address)).Output;
-            _ = (await Node2.Docker("run", "--rm", "--network", "demo", "lab", "ping", "-c", "1", "-W", "1", peer.Address)).Output;
+            // The peer's ARP request is answered only once its host has heard of the sender, and is repeated after 1 s.
+            string[] ping = ["ping", "-c", "1", "-W", "10", peer.Address];
+            _ = (await Node2.Docker(["run", "--rm", "--network", "demo", "lab", .. ping])).Output;
         }
     }
 
