@@ -20,17 +20,17 @@ public static class DockerProblems
         Help = "The daemon has not been able to create the network yet. Usually dockerd hangs or is overloaded.",
     };
 
-    public static readonly ProblemType<(string network, string driver, string id, string word)> NetworkNameTaken = new(
+    public static readonly ProblemType<(string network, string driver, string word, string id)> NetworkNameTaken = new(
         "network-name-taken",
         Severity.Critical,
-        "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: remove that one with 'docker network rm {id}', or the "
-            + "mesh's with 'meshnet network rm {word}'. To move a bridge's containers to the mesh's instead, see "
-            + "'meshnet import --from bridge {word}'",
+        "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: "
+            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. Otherwise "
+            + "remove that one with 'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
         Remedy.Fix("docker network rm {id}"))
     {
         MessageHasAdvice = true,
-        Help = "A local Docker network has the same name as a network of the mesh. Remove one of the two, or "
-            + "import a bridge.",
+        Help = "A local Docker network has the same name as a network of the mesh. Import the bridge, or "
+            + "remove one of the two. After an import's --undo, it ends when the other hosts have gone back too.",
     };
 
     public static readonly ProblemType<(string network, string error)> NetworkRefused = new(

@@ -21,7 +21,8 @@ public abstract record MirrorStep
     /// <param name="foreign">A network of another driver with the same name.</param>
     internal Problem Failure(string reason, EngineNetwork? foreign) => this switch
     {
-        Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(Name, (network: Name, driver: other.Driver, id: ShortId(other), word: ShellCommand.Word(Name))),
+        Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(
+            Name, (network: Name, driver: other.Driver, word: ShellCommand.Word(Name), id: ShortId(other))),
         Create when reason.Contains(DockerProblems.NeedsIpv4, StringComparison.Ordinal) =>
             DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)).AsNotice(),
         Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
