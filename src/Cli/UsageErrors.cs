@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Cli;
@@ -54,11 +55,19 @@ public static class UsageErrors
         string path = PathOf(command);
         string reason = parsed.UnmatchedTokens is [string word, ..]
             ? Explain(command, word)
-            : OneLine(parsed.Errors[0].Message);
+            : Explain(parsed.Errors[0]);
         using TerminalWriter writer = new(error) { Width = TerminalWriter.WidthOf(error) };
         writer.WriteLine($"meshnet: {reason}");
         writer.WriteLine($"See '{path} --help'.");
         return true;
+    }
+
+    /// <summary>The parser's message for a wrong choice does not name the option.</summary>
+    private static string Explain(ParseError error)
+    {
+        string message = OneLine(error.Message);
+        string option = (error.SymbolResult as OptionResult)?.Option.Name ?? "";
+        return message.Contains(option, StringComparison.Ordinal) ? message : $"{option}: {message}";
     }
 
     /// <summary>The parser lists the choices of an option or argument on indented lines of their own.</summary>

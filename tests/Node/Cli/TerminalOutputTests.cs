@@ -270,7 +270,10 @@ public sealed class TerminalOutputTests : IDisposable
     [InlineData("network delete demo", "Did you mean 'meshnet network rm'?")]
     [InlineData("expose demo", "Did you mean 'meshnet network expose'?")]
     [InlineData("status --jsno", "has no option '--jsno'. Did you mean 'meshnet status --json'?")]
-    [InlineData("import --from x", "Must be one of: 'bridge', 'swarm', 'kv', 'mesh'")]
+    [InlineData(
+        "import --from x",
+        "meshnet: --from: Argument 'x' not recognized. Must be one of: 'bridge', 'swarm', 'kv', 'mesh'")]
+    [InlineData("import --from", "meshnet: Required argument missing for option: '--from'.")]
     [InlineData("xyzzy", "has no command 'xyzzy'.")]
     public void A_mistyped_command_gets_two_lines_with_a_suggestion(string line, string expected)
     {
