@@ -193,7 +193,7 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         CommandResult result = await Apply(host);
         if (mode == "proxy")
         {
-            Figures.Print($"import: the bridge of {host.Name} was converted in {result.Took.TotalSeconds:0.0} s");
+            Figures.Print($"import: {sites.Length} projects were converted in {result.Took.TotalSeconds:0.0} s");
             return result;
         }
 

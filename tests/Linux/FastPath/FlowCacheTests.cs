@@ -51,7 +51,7 @@ public sealed class FlowCacheTests : IDisposable
             await StreamAsync("fd00::2", _lab.Containers[1]);
         }
 
-        Assert.Matches(@"TcpInCsumErrors +0 ", _lab.Containers[1].Execute("nstat", "-asz", "TcpInCsumErrors"));
+        Assert.Equal(0, _lab.Containers[1].Counter("TcpInCsumErrors"));
     }
 
     /// <summary>Those of a tunnel the kernel would cut up for this link.</summary>
@@ -93,9 +93,7 @@ public sealed class FlowCacheTests : IDisposable
         Assert.Equal(40000, Replies() - before);
 
         // Not ping's own count: the other flood's replies can fill its raw socket before it has set a filter.
-        long Replies() => long.Parse(
-            Regex.Match(_lab.Containers[0].Execute("nstat", "-asz", "IcmpInEchoReps"), @" \d+").Value,
-            CultureInfo.InvariantCulture);
+        long Replies() => _lab.Containers[0].Counter("IcmpInEchoReps");
     }
 
     [TcxFact]

@@ -203,8 +203,7 @@ public abstract class PolicyTests(bool hasFastPath) : IDisposable
     private sealed record Refusal(string LinkName, MacAddress From, string What, long Packets);
 
     /// <summary>How often the client has sent a first packet again. On a slow machine it does so before the refusal is read.</summary>
-    private long Repeated() => long.Parse(
-        _lab.Containers[0].Execute("nstat", "-asz", "TcpExtTCPSynRetrans").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
+    private long Repeated() => _lab.Containers[0].Counter("TcpExtTCPSynRetrans");
 
     private bool CanConnect(ushort port, bool isIpv6)
     {

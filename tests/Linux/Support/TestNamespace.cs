@@ -49,6 +49,10 @@ public sealed class TestNamespace : IDisposable
     public CommandResult TryExecute(string program, params string[] arguments) =>
         Command.Run("nsenter", [$"--net={Path}", program, .. arguments], ToolTimeout);
 
+    /// <summary>One of the kernel's protocol counters, by its name in nstat.</summary>
+    public long Counter(string name) =>
+        JsonElement.Parse(Execute("nstat", "-aszj", name)).GetProperty("kernel").GetProperty(name).GetInt64();
+
     /// <summary>Runs a program that prints JSON.</summary>
     public JsonElement[] ExecuteJson(string program, params string[] arguments)
     {
