@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Protocol.Bootstrap;
 
 namespace MeshNet.Cli.Keys;
 
@@ -53,7 +55,12 @@ internal static class TokenCommands
     private static Command Invite(CliContext context)
     {
         Option<string> ttl = new("--ttl") { Description = "How long it is valid, such as 10m, 2h or 7d", DefaultValueFactory = _ => "1h" };
-        Option<int> uses = new("--uses") { Description = "How many hosts may join with it", DefaultValueFactory = _ => 1 };
+        Option<int> uses = new("--uses")
+        {
+            Description = "How many hosts may join with it",
+            DefaultValueFactory = _ => 1,
+            CustomParser = ParseUses,
+        };
         Command command = new("create", "Print a join command with an invitation, which expires and does not contain the mesh's key") { ttl, uses, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
@@ -67,6 +74,19 @@ internal static class TokenCommands
             Array.ForEach(answer.Message.Split('\n')[1..], parsed.InvocationConfiguration.Error.WriteLine);
         }));
         return command;
+    }
+
+    /// <summary>The parser's own message names a .NET type. The daemon checks the range.</summary>
+    private static int ParseUses(ArgumentResult result)
+    {
+        string text = result.Tokens[0].Value;
+        if (!int.TryParse(text, CultureInfo.InvariantCulture, out int uses))
+        {
+            result.AddError(
+                $"--uses takes a number from 1 to {IssuedInvitation.UsesMax}, not '{Printable.Shorten(text)}'");
+        }
+
+        return uses;
     }
 
     private static Command List(CliContext context)

@@ -274,6 +274,8 @@ public sealed class TerminalOutputTests : IDisposable
         "import --from x",
         "meshnet: --from: Argument 'x' not recognized. Must be one of: 'bridge', 'swarm', 'kv', 'mesh'")]
     [InlineData("import --from", "meshnet: Required argument missing for option: '--from'.")]
+    [InlineData("token create --uses many", "meshnet: --uses takes a number from 1 to 10000, not 'many'")]
+    [InlineData("token create --uses", "meshnet: Required argument missing for option: '--uses'.")]
     [InlineData("xyzzy", "has no command 'xyzzy'.")]
     public void A_mistyped_command_gets_two_lines_with_a_suggestion(string line, string expected)
     {
