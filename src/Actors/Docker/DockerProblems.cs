@@ -24,8 +24,9 @@ public static class DockerProblems
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: "
-            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. Otherwise "
-            + "remove that one with 'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
+            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. If you have "
+            + "undone that here, undo it on the other hosts too. Otherwise remove the local network with "
+            + "'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
         Remedy.Fix("docker network rm {id}"))
     {
         MessageHasAdvice = true,
@@ -191,7 +192,7 @@ public static class DockerProblems
         "network-removal-refused",
         Severity.Notice,
         "the removal of a network was refused, although Docker reported success, "
-            + "and the network returns to this host: {reason}",
+            + "and the network returns to this host unless another one takes its name: {reason}",
         Remedy.None)
     {
         Help = "Containers on other hosts still use the network. Remove those containers first, and then the network.",
