@@ -11,9 +11,12 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>The filter lists a port for a minute after a drop, so a longer listing means repeated drops.</summary>
+    private static readonly TimeSpan SingleBurstMax = TimeSpan.FromSeconds(70);
+
     private readonly ISpoofingFilter _filter;
     private readonly ProblemReporter _problems = new(Context.System);
-    private readonly SortedDictionary<NetworkId, ImmutableSortedSet<string>> _ports = [];
+    private readonly SortedDictionary<NetworkId, Dictionary<string, Listing>> _ports = [];
     private NetworkId _lastRead;
 
     private SpoofingActor(IActorRef mesh, ISpoofingFilter filter)
@@ -47,11 +50,22 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 
         _problems.Report(
             from ports in _ports
-            where !ports.Value.IsEmpty && view.Networks.ContainsKey(ports.Key)
+            where ports.Value.Count > 0 && view.Networks.ContainsKey(ports.Key)
             let network = view.Networks[ports.Key]
             from endpoint in network.Endpoints.Values
-            where endpoint.Owner == view.Self && ports.Value.Contains(OverlayLinks.NameOf(endpoint.Id))
-            select DataPathProblems.Spoofing.Raise(endpoint.Title, (container: endpoint.Title, network: network.Record.Name)));
+            where endpoint.Owner == view.Self && ports.Value.ContainsKey(OverlayLinks.NameOf(endpoint.Id))
+            select Describe(endpoint.Title, network.Record, ports.Value[OverlayLinks.NameOf(endpoint.Id)]));
+    }
+
+    /// <summary>
+    /// Docker may move a running container's default route to a network that has a gateway. The packets of its open
+    /// flows then arrive there with another network's address, through no fault of the container.
+    /// </summary>
+    private static Problem Describe(string container, NetworkRecord network, Listing listing)
+    {
+        Problem problem = DataPathProblems.Spoofing.Raise(container, (container, network: network.Name));
+        bool isSingleBurst = listing.Last - listing.First <= SingleBurstMax;
+        return network.HasNatGateway && isSingleBurst ? problem.AsNotice() : problem;
     }
 
     private void Read(SortedSet<NetworkId> overlays)
@@ -64,11 +78,17 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
         foreach (NetworkId network in overlays.OrderBy(network => network.CompareTo(_lastRead) <= 0).Take(ReadsPerTickMax).ToArray())
         {
             _lastRead = network;
-            _ports[network] = _filter.SpoofingPorts(network);
+            TimeSpan now = Context.System.Scheduler.MonotonicClock;
+            Dictionary<string, Listing> before = _ports.GetValueOrDefault(network) ?? [];
+            _ports[network] = _filter.SpoofingPorts(network)
+                .ToDictionary(port => port, port => new Listing(before.GetValueOrDefault(port)?.First ?? now, now));
         }
     }
 
     private sealed record Tick;
+
+    /// <summary>The first and the last of the consecutive reads in which the filter listed a port.</summary>
+    private sealed record Listing(TimeSpan First, TimeSpan Last);
 }
 
 /// <summary>Reads what the anti-spoofing filters of this host's overlays have dropped.</summary>

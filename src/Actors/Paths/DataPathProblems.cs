@@ -35,10 +35,13 @@ public static class DataPathProblems
         "spoofed-frames-dropped",
         Severity.Warning,
         "the anti-spoofing filter drops frames of container {container} on network {network}: it sends from a MAC or address that is not its own, or acts as a router or DHCP "
-            + "server. If that is intended, give it and its peers a network with -o spoofing=allow",
+            + "server. If that is intended, give it and its peers a network with -o spoofing=allow. If "
+            + "'docker network connect' has moved its default route, its older connections must be opened again",
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "This is typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame.",
+        Help = "This is typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame."
+            + " On a single-interface network, it is a notice for the first 70 s, because a moved default route"
+            + " usually costs only a few frames.",
     };
 }

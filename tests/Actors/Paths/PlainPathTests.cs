@@ -111,6 +111,27 @@ public sealed class PlainPathTests : ActorTestKit
         Assert.Empty(Messages);
     }
 
+    [Theory]
+    [InlineData("single-interface=true", Severity.Notice)]
+    [InlineData("single-interface=false", Severity.Warning)]
+    public void Where_a_default_route_can_move_to_only_repeated_drops_are_a_warning(string option, Severity first)
+    {
+        _view = Mesh.OfNodes(2).WithDemo(0, option).WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2).View();
+        for (int burst = 0; burst < 2; burst++)
+        {
+            _spoofing = [OverlayLinks.NameOf(Mesh.Endpoint(3))];
+            Advance(TimeSpan.FromSeconds(70));
+            Assert.Equal(first, Assert.Single(ProblemBoard.Of(Sys).Reported).Type.Severity);
+
+            Advance(TimeSpan.FromSeconds(30));
+            Assert.Equal(Severity.Warning, Assert.Single(ProblemBoard.Of(Sys).Reported).Type.Severity);
+
+            _spoofing = [];
+            Advance(TimeSpan.FromSeconds(10));
+            Assert.Empty(Messages);
+        }
+    }
+
     [Fact]
     public void Probing_goes_on_after_the_transport_has_restarted_and_no_listener_is_left_open()
     {

@@ -184,6 +184,23 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         }
     }
 
+    /// <summary>Docker gives the default route to the network whose name sorts first.</summary>
+    [Fact]
+    public async Task A_packet_of_a_flow_from_before_the_default_route_moved_is_no_fault_of_the_host()
+    {
+        await Create("zfirst");
+        await Create("asecond");
+        await Serve(Edge, "mover", "--network", "zfirst");
+        string former = await Nat[Edge].AddressOf("mover", "zfirst");
+        _ = await Shell(Edge, "docker network connect asecond mover");
+
+        Assert.False((await Nat[Edge].In("mover", "ping", "-c1", "-W1", "-I", former, "203.0.113.10")).Ok);
+        _ = await Shows(Edge, "meshnet status", "has moved its default route");
+        Assert.Equal(Nat[Edge].Address, await Shell(Edge, $"docker exec mover {Whoami}"));
+        CommandResult check = await Nat[Edge].MeshNet("status", "--check");
+        Assert.True(check.Ok, check.Stdout);
+    }
+
     private Task Create(string name, params string[] options) =>
         Nat.CreateNetwork(Edge, name, ["-o", "single-interface=true", .. options]);
 
