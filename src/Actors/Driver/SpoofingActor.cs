@@ -16,7 +16,7 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 
     private readonly ISpoofingFilter _filter;
     private readonly ProblemReporter _problems = new(Context.System);
-    private readonly SortedDictionary<NetworkId, Dictionary<string, Listing>> _ports = [];
+    private readonly SortedDictionary<NetworkId, ImmutableSortedDictionary<string, Listing>> _ports = [];
     private NetworkId _lastRead;
 
     private SpoofingActor(IActorRef mesh, ISpoofingFilter filter)
@@ -50,7 +50,7 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 
         _problems.Report(
             from ports in _ports
-            where ports.Value.Count > 0 && view.Networks.ContainsKey(ports.Key)
+            where !ports.Value.IsEmpty && view.Networks.ContainsKey(ports.Key)
             let network = view.Networks[ports.Key]
             from endpoint in network.Endpoints.Values
             where endpoint.Owner == view.Self && ports.Value.ContainsKey(OverlayLinks.NameOf(endpoint.Id))
@@ -79,9 +79,11 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
         {
             _lastRead = network;
             TimeSpan now = Context.System.Scheduler.MonotonicClock;
-            Dictionary<string, Listing> before = _ports.GetValueOrDefault(network) ?? [];
-            _ports[network] = _filter.SpoofingPorts(network)
-                .ToDictionary(port => port, port => new Listing(before.GetValueOrDefault(port)?.First ?? now, now));
+            ImmutableSortedDictionary<string, Listing>? before = _ports.GetValueOrDefault(network);
+            _ports[network] = _filter.SpoofingPorts(network).ToImmutableSortedDictionary(
+                port => port,
+                port => new Listing(before?.GetValueOrDefault(port)?.First ?? now, now),
+                StringComparer.Ordinal);
         }
     }
 
