@@ -53,8 +53,10 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
             where !ports.Value.IsEmpty && view.Networks.ContainsKey(ports.Key)
             let network = view.Networks[ports.Key]
             from endpoint in network.Endpoints.Values
-            where endpoint.Owner == view.Self && ports.Value.ContainsKey(OverlayLinks.NameOf(endpoint.Id))
-            select Describe(endpoint.Title, network.Record, ports.Value[OverlayLinks.NameOf(endpoint.Id)]));
+            where endpoint.Owner == view.Self
+            let listing = ports.Value.GetValueOrDefault(OverlayLinks.NameOf(endpoint.Id))
+            where listing is not null
+            select Describe(endpoint.Title, network.Record, listing));
     }
 
     /// <summary>

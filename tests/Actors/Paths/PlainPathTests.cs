@@ -114,7 +114,7 @@ public sealed class PlainPathTests : ActorTestKit
     [Theory]
     [InlineData("single-interface=true", Severity.Notice)]
     [InlineData("single-interface=false", Severity.Warning)]
-    public void Where_a_default_route_can_move_to_only_repeated_drops_are_a_warning(string option, Severity first)
+    public void On_a_single_interface_network_only_repeated_drops_are_a_warning(string option, Severity first)
     {
         _view = Mesh.OfNodes(2).WithDemo(0, option).WithEndpoint(2, owner: 1).WithEndpoint(3, owner: 2).View();
         for (int burst = 0; burst < 2; burst++)
