@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests.Compatibility;
 internal sealed record Release(string Commit, string Version)
 {
     /// <summary>Where upgrade tests start.</summary>
-    public static Release Last { get; } = new("b81513dd", "0.5.0");
+    public static Release Last { get; } = new("515e6b9b", "0.6.0");
 
     /// <summary>It has neither edges nor single-interface networks, and its ingress enters by mni0.</summary>
     public static Release Fourth { get; } = new("2e9725ac", "0.4.0");
