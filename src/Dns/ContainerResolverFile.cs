@@ -16,17 +16,9 @@ public static class ContainerResolverFile
         [.. ResolverFile.NameServers(ResolverFile.Restore(ReadAny(path))).Where(server => !server.Equals(Resolver))];
 
     /// <summary>The servers that the container's programs query now; empty if the file cannot be read, as when the engine has a mount namespace of its own.</summary>
-    public static ImmutableArray<IPAddress> CurrentServers(string path)
-    {
-        try
-        {
-            return File.Exists(path) ? ResolverFile.NameServers(ReadAny(path)) : [];
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
+    public static ImmutableArray<IPAddress> CurrentServers(string path) => ResolverFile.NameServers(ReadOrEmpty(path));
+
+    public static ImmutableArray<string> SearchDomains(string path) => ResolverFile.SearchDomains(ReadOrEmpty(path));
 
     public static void Redirect(string path) => Edit(path, text => ResolverFile.Redirect(text, Resolver));
 
@@ -62,6 +54,18 @@ public static class ContainerResolverFile
         stream.Position = 0;
         stream.Write(Encoding.UTF8.GetBytes(edited));
         stream.SetLength(stream.Position);
+    }
+
+    private static string ReadOrEmpty(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? ReadAny(path) : "";
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     /// <summary>Reads a file that may be anything that a container can mount.</summary>

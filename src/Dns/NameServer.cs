@@ -13,6 +13,9 @@ internal sealed class NameServer : INameServer
     /// <summary>Heartbeats between two checks of the sandbox; a check costs ten times as much as a heartbeat.</summary>
     public const int BeatsPerCheck = 5;
 
+    /// <summary>Heartbeats after which an exit's servers are added to resolv.conf: no other server may stand in.</summary>
+    private const int BeatsBeforeExitFallback = 2;
+
     /// <summary>Checks that may miss the file before the sandbox counts as gone.</summary>
     private const int AbsencesMax = 2;
 
@@ -33,6 +36,8 @@ internal sealed class NameServer : INameServer
     private readonly DatagramService _datagrams;
     private readonly SandboxServers _servers;
     private readonly EngineFallback? _fallback;
+    private readonly ChosenServers _chosen;
+    private readonly EngineGuard _guard;
     private readonly DnsProbe _probe;
     private readonly SharedParts _shared;
     private Task _applying = Task.CompletedTask;
@@ -58,20 +63,28 @@ internal sealed class NameServer : INameServer
             ? new(datagrams, listener)
             : SandboxSockets.Open(@namespace);
         _servers = servers;
-        if (sandbox is { EngineResolver: true, ResolverFile: null, HasOwnGateway: true })
+        _chosen = new(upstreams, @namespace, servers.Mounted, servers.OfEngine)
         {
-            _fallback = new(servers.OfEngine.IsEmpty ? [.. HostNameServers.ForContainers(settings)] : servers.OfEngine);
+            ReadHostServers = () => HostNameServers.ForContainers(settings),
+        };
+        if (sandbox is { EngineResolver: true, ResolverFile: null })
+        {
+            IEnumerable<IPAddress> defaults = servers.OfEngine.IsEmpty ? _chosen.ReadHostServers() : servers.OfEngine;
+            _fallback = new(sandbox.HasOwnGateway ? [.. defaults] : null, _chosen);
         }
 
-        ImmutableArray<DnsFallback> fallbacks = _fallback?.For(table) ?? servers.Fallbacks;
+        _guard = new(table);
         _rules = new SandboxRules(
-            @namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, fallbacks, settings.FailOpen);
+            @namespace, _sockets.Datagrams, _sockets.Listener, servers.Redirected, FallbacksFor(table),
+            settings.FailOpen, _guard.Installed);
         _probe = new DnsProbe(@namespace);
         _virtual = new VirtualIpRules(@namespace, sandbox.Path);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
         _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token)
         {
-            Chosen = new(upstreams, @namespace, servers.Mounted, servers.OfEngine),
+            Chosen = _chosen,
+            AdmitToEngine = AdmitToEngineAsync,
+            ReadSearchDomains = () => ContainerResolverFile.SearchDomains(ResolverFilePath),
             FindObserver = () => shared.Observers?.GetValueOrDefault(sandbox.Path),
         };
         _datagrams = new(_sockets.Datagrams, _resolver, counters, _stopping.Token);
@@ -87,6 +100,8 @@ internal sealed class NameServer : INameServer
 
     /// <summary>The container's resolv.conf, if we may write to it.</summary>
     private string? OwnResolverFile => _sandbox.IsResolverFileForeign ? null : _sandbox.ResolverFile;
+
+    private string ResolverFilePath => _sandbox.ResolverFile ?? _resolver.Table.Container.ResolverFile;
 
     public Task Ended => _ended.Task;
 
@@ -136,7 +151,9 @@ internal sealed class NameServer : INameServer
         lock (_lock)
         {
             // A closed server's namespace may be gone, or be another server's. Most sandboxes have no virtual IPs, and need no thread.
-            if (_closed || (!_areRulesMissing && !_isFallbackDue && virtualIps.IsEmpty && _virtual.AreEmpty))
+            bool areRulesDue = _areRulesMissing || _isFallbackDue || _resolver.Table.Lookups is not null
+                || _guard.Installed is not null;
+            if (_closed || (!areRulesDue && virtualIps.IsEmpty && _virtual.AreEmpty))
             {
                 return Task.FromResult(new SandboxRepairs(new(), new()));
             }
@@ -174,6 +191,12 @@ internal sealed class NameServer : INameServer
                 return;
             }
 
+            if (_beats == BeatsBeforeExitFallback && _resolver.Table.Lookups?.ExitServers is not null)
+            {
+                _isFallbackDue = true;
+                _shared.Drifted?.Invoke(Path);
+            }
+
             switch (_rules.Beat())
             {
                 case BeatOutcome.InPlace:
@@ -192,7 +215,7 @@ internal sealed class NameServer : INameServer
     /// <summary>Tests the effect of the rules with packets, and looks for a resolv.conf that bypasses them.</summary>
     public void Check()
     {
-        _bypass = _servers.FindBypass(_sandbox.ResolverFile ?? _resolver.Table.Container.ResolverFile);
+        _bypass = _servers.FindBypass(ResolverFilePath);
         lock (_lock)
         {
             if (_closed || _areRulesMissing)
@@ -215,7 +238,7 @@ internal sealed class NameServer : INameServer
             // A service may have ended while no daemon ran, and a container may get its virtual IP's address later.
             bool hasInherited = !_wasChecked && _virtual.FindInherited();
             _wasChecked = true;
-            if (hasInherited || _isFallbackDue || _virtual.AreMissing())
+            if (hasInherited || _isFallbackDue || _guard.IsStale(_resolver.Table) || _virtual.AreMissing())
             {
                 _shared.Drifted?.Invoke(Path);
             }
@@ -240,17 +263,14 @@ internal sealed class NameServer : INameServer
         KernelResult result = new();
         if (!_areRulesMissing)
         {
-            if (_isFallbackDue)
-            {
-                result.Try(KernelObject.Rules, SandboxRules.Table, UpdateFallback);
-            }
-
+            result.Try(KernelObject.Rules, SandboxRules.Table, () => UpdateRules(writesFile: _isFallbackDue));
             return result;
         }
 
         if (result.Try(KernelObject.Rules, SandboxRules.Table, _rules.Install))
         {
             _areRulesMissing = false;
+            result.Try(KernelObject.Rules, SandboxRules.Table, () => UpdateRules(writesFile: false));
             return result.Edited($"restored its rules in the sandbox {Path}");
         }
 
@@ -258,7 +278,30 @@ internal sealed class NameServer : INameServer
         return result;
     }
 
-    private void UpdateFallback() => _fallback?.Update(_resolver.Table, _rules);
+    private ImmutableArray<DnsFallback> FallbacksFor(NameTable table) =>
+        _fallback?.For(table) ?? _servers.FallbacksTo(table.Lookups?.ExitServers is null ? [] : _chosen.ThroughExit(table));
+
+    private void UpdateRules(bool writesFile)
+    {
+        NameTable table = _resolver.Table;
+        _guard.Update(table, names => _rules.Use(FallbacksFor(table), names));
+        if (writesFile)
+        {
+            _fallback?.Update(table);
+        }
+    }
+
+    /// <summary>An update that is already under way may not have the name, so this can take two.</summary>
+    private async Task AdmitToEngineAsync(string name)
+    {
+        for (Task next = _guard.Updated; IsMissing(); next = _guard.Updated)
+        {
+            _shared.Drifted?.Invoke(Path);
+            await next.ConfigureAwait(false);
+        }
+
+        bool IsMissing() => _guard.Installed?.Contains(name) == false && _guard.IsStale(_resolver.Table);
+    }
 
     private async Task WatchAsync(params Task[] services)
     {
@@ -345,7 +388,7 @@ internal sealed class NameServer : INameServer
             return;
         }
 
-        UpdateFallback();
+        UpdateRules(writesFile: true);
         if (!isHandedOver && (_sandbox.EngineResolver || _servers.HasFallback))
         {
             _rules.FailOpen();

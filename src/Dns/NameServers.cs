@@ -53,8 +53,10 @@ public sealed class NameServers : INameServers, IAsyncDisposable
 
     public void WatchRules(Action<string> drifted) => _shared.Drifted = drifted;
 
-    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers) =>
+    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers) =>
         _shared.Observers = observers;
+
+    public bool HasAppeared(string sandboxPath) => SandboxNamespace.Exists(sandboxPath);
 
     /// <summary>Starts the server for the host itself, which the caller disposes of first.</summary>
     /// <exception cref="IOException">The port is taken, or the kernel refused.</exception>

@@ -54,6 +54,8 @@ internal static class SandboxNamespace
         }
     }
 
+    public static bool Exists(string path) => EngineMounts.OfThisHost.Translate(path).Prepend(path).Any(File.Exists);
+
     /// <summary>Whether the path still refers to the same namespace; also true if that cannot be determined now.</summary>
     public static bool IsStill(string path, ulong inode)
     {

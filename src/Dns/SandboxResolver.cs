@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
+using MeshNet.Actors.Dns;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
@@ -10,7 +11,7 @@ namespace MeshNet.Dns;
 /// and then never the host's. Without egress, only chosen servers are asked: Docker's resolver would try the host's for 20 s and leak the query (CVE-2024-29018).
 /// </summary>
 /// <param name="upstreams">Null for a server that refuses all other names.</param>
-internal sealed class SandboxResolver(
+internal sealed partial class SandboxResolver(
     NameServerSettings settings, NameCounters counters, NameTable table, IForwarder? engine, IForwarder? upstreams,
     Func<Task<(string V4, string V6)>> readRoutes, CancellationToken stopping)
 {
@@ -29,7 +30,7 @@ internal sealed class SandboxResolver(
     public ChosenServers? Chosen { get; init; }
 
     /// <summary>Finds who must know of an outside lookup before the container has its reply.</summary>
-    public Func<Func<DnsLookup, Task>?> FindObserver { get; init; } = () => null;
+    public Func<LookupObserver?> FindObserver { get; init; } = () => null;
 
     public NameTable Table => _table;
 
@@ -110,7 +111,8 @@ internal sealed class SandboxResolver(
         NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
         if (IsForOthers(answer))
         {
-            byte[] other = await AskElsewhereAsync(message, transport, since, isDiagnosis).ConfigureAwait(false);
+            byte[] other =
+                await AskElsewhereAsync(message, query.Question, transport, since, isDiagnosis).ConfigureAwait(false);
             // NXDOMAIN for an alias would tell a caching client that the alias has no addresses either.
             if (!answer.MayBePublic || !IsNoSuchName(other))
             {
@@ -157,7 +159,8 @@ internal sealed class SandboxResolver(
     }
 
     /// <summary>Forwards the query and always returns a reply: the other resolver's, or an error.</summary>
-    private async Task<byte[]> AskElsewhereAsync(byte[] message, DnsTransport transport, long since, bool isDiagnosis)
+    private async Task<byte[]> AskElsewhereAsync(
+        byte[] message, DnsQuestion question, DnsTransport transport, long since, bool isDiagnosis)
     {
         if (upstreams is null || !_forwards.TryEnter())
         {
@@ -168,19 +171,37 @@ internal sealed class SandboxResolver(
         try
         {
             SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
-            byte[]? reply = await AskOthersAsync(message, transport, reach).ConfigureAwait(false);
+            LookupPath path = await ChoosePathAsync($"{question.Name}", reach, isDiagnosis).ConfigureAwait(false);
+            if (path == LookupPath.Refused)
+            {
+                // After any other error, resolver libraries retry, and some skip the rest of their search list.
+                counters.Answered(since);
+                return Empty(message, NameAnswer.NoSuchName);
+            }
+
+            (byte[]? reply, bool opens) = path switch
+            {
+                LookupPath.Usual => (await AskOthersAsync(message, transport, reach).ConfigureAwait(false), false),
+                LookupPath.Engine => (await AskForNeighbourAsync(message, question).ConfigureAwait(false), false),
+                LookupPath.Exit => (await AskThroughExitAsync(message, transport).ConfigureAwait(false), false),
+                LookupPath.Listed => await AskForListedAsync(message, transport).ConfigureAwait(false),
+                _ => (null, false),
+            };
             // Without egress other names do not exist, unless a server that the container can reach should have answered.
-            if (reply is null && reach != SandboxReach.Outside && !ChosenAddresses.Any(server => IPAddress.IsLoopback(server) || _table.Holds(server)))
+            if (reply is null && path == LookupPath.Usual && reach != SandboxReach.Outside
+                && !ChosenAddresses.Any(server => IPAddress.IsLoopback(server) || _table.Holds(server)))
             {
                 counters.Answered(since);
-                return NoSuchName(message);
+                return Empty(message, NameAnswer.NoSuchName);
             }
 
             if (reply is not null)
             {
                 if (!isDiagnosis && FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
                 {
-                    await observer(lookup).WaitAsync(settings.ForwardTimeout, stopping).ConfigureAwait(false);
+                    await observer.ReportAsync(lookup, opens)
+                        .WaitAsync(settings.ForwardTimeout, stopping)
+                        .ConfigureAwait(false);
                 }
 
                 counters.Forwarded(since);
@@ -272,12 +293,12 @@ internal sealed class SandboxResolver(
     private static bool IsAnswer(byte[]? reply) =>
         DnsHeader.TryRead(reply, out DnsHeader header) && !DnsReply.IsFailure(header.ResponseCode);
 
-    private byte[] NoSuchName(byte[] message)
+    private byte[] Empty(byte[] message, NameAnswer answer)
     {
         byte[] reply = new byte[DnsReplyWriter.BytesMin];
         _ = DnsQuery.Read(message, out DnsQuery query);
         int bytes = DnsReplyWriter.Write(
-            message, query, NameAnswer.NoSuchName, settings.TimeToLive, DnsReplyWriter.BytesMin, reply);
+            message, query, answer, settings.TimeToLive, DnsReplyWriter.BytesMin, reply);
         return reply[..bytes];
     }
 

@@ -32,6 +32,15 @@ internal sealed record SandboxServers(
             [.. queried.Where(server => server.AddressFamily == AddressFamily.InterNetwork)], [], [.. listed.Where(server => !IPAddress.IsLoopback(server))], ofEngine);
     }
 
+    /// <summary>The same proxy addresses, which are in the container's resolv.conf, leading to other servers.</summary>
+    public ImmutableArray<DnsFallback> FallbacksTo(ImmutableArray<IPAddress> others)
+    {
+        ImmutableArray<DnsFallback> usable = ResolverFile.Fallbacks(others);
+        return usable.IsEmpty
+            ? Fallbacks
+            : [.. Fallbacks.Select((one, index) => one with { Server = usable[index % usable.Length].Server })];
+    }
+
     /// <summary>The first server in the container's resolv.conf whose queries do not reach us. One on the loopback may forward to us.</summary>
     public IPAddress? FindBypass(string resolverFile) => ContainerResolverFile.CurrentServers(resolverFile)
         .Where((server, index) => index == 0 || (!Redirected.IsEmpty && server.AddressFamily == AddressFamily.InterNetworkV6))

@@ -1,6 +1,6 @@
+using MeshNet.Actors.Dns;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
-using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
 
@@ -15,5 +15,5 @@ public sealed record SharedParts(
     public Action<string>? Drifted { get; set; }
 
     /// <summary>Who is told of a sandbox's outside lookups, by its path.</summary>
-    public ImmutableSortedDictionary<string, Func<DnsLookup, Task>>? Observers { get; set; }
+    public ImmutableSortedDictionary<string, LookupObserver>? Observers { get; set; }
 }

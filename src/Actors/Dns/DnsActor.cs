@@ -22,6 +22,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private readonly INameServers _servers;
     private readonly IActorRef _mesh;
+    private readonly bool _isDryRun;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
     private readonly NameTables _tables = new();
@@ -31,13 +32,15 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private readonly RepairLog _virtualIpRepairs;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _containers = LocalContainers.None;
+    private ExitResolvers _exits = ExitResolvers.None;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
-    public DnsActor(INameServers servers, IActorRef mesh)
+    public DnsActor(INameServers servers, IActorRef mesh, bool isDryRun)
         : base(new(Retries))
     {
         _servers = servers;
         _mesh = mesh;
+        _isDryRun = isDryRun;
         _dnsRepairs = new(Context.System, _log, "dns");
         _virtualIpRepairs = new(Context.System, _log, "virtual-ips");
 
@@ -47,6 +50,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
         Receive<LocalContainers>(OnContainers);
+        Receive<ExitResolvers>(OnExits);
+        Receive<ContainerJoining>(OnJoining);
         Receive<CheckHealth>(_ => OnCheckHealth());
         Receive<Drifted>(OnDrifted);
         Receive<Applied>(OnApplied);
@@ -57,10 +62,11 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<GetDnsStatus>(_ => Sender.Tell(Status()));
     }
 
-    public static FeatureActor Feature(INameServers servers) => new(typeof(DnsActor), "names", (_, parts) => Props(servers, parts.Mesh));
+    public static FeatureActor Feature(INameServers servers, bool isDryRun = false) =>
+        new(typeof(DnsActor), "names", (_, parts) => Props(servers, parts.Mesh, isDryRun)) { IsJoinHook = true };
 
-    public static Props Props(INameServers servers, IActorRef mesh) =>
-        PropsFactory.Create(() => new DnsActor(servers, mesh));
+    public static Props Props(INameServers servers, IActorRef mesh, bool isDryRun = false) =>
+        PropsFactory.Create(() => new DnsActor(servers, mesh, isDryRun));
 
     protected override void PreStart()
     {
@@ -68,6 +74,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         _servers.WatchRules(path => self.Tell(new Drifted(path), ActorRefs.NoSender));
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
+        Context.System.EventStream.Subscribe<ExitResolvers>(Self);
         LocalContainersActor.Subscribe(Context);
         Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
         // Request the view, so that a restarted actor need not wait for the next change.
@@ -135,7 +142,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         ImmutableSortedDictionary<EndpointId, EndpointSandbox> former = _containers.Sandboxes;
         _containers = containers;
-        _servers.WatchLookups(NameResolved.ObserversOf(containers, Context.System.EventStream));
+        _servers.WatchLookups(LookupObserver.AllOf(containers, Context.System.EventStream));
         foreach (EndpointId ended in former.Keys.Except(containers.Sandboxes.Keys))
         {
             Forget(ended, except: null);
@@ -146,7 +153,66 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             .. containers.Sandboxes.Values.Where(one => one.Place != former.GetValueOrDefault(one.Endpoint)?.Place)
                 .Select(Want),
         ];
+        FollowLists();
         changed.ForEach(Advance);
+    }
+
+    private void OnExits(ExitResolvers exits)
+    {
+        bool hasChanged = !exits.ByContainer.SequenceEqual(_exits.ByContainer);
+        _exits = exits;
+        if (hasChanged)
+        {
+            FollowLists();
+        }
+    }
+
+    private void FollowLists()
+    {
+        ILookup<EndpointId, LocalContainer> listed = _containers.All.Where(one => one.MayHaveList)
+            .SelectMany(one => one.Endpoints, (container, endpoint) => (container, endpoint))
+            .ToLookup(pair => pair.endpoint, pair => pair.container);
+        foreach (Sandbox sandbox in _sandboxes.Values.Where(one => one.Endpoints.Count > 0).ToList())
+        {
+            LookupRules? former = sandbox.Lookups;
+            sandbox.Lookups = sandbox.Endpoints.Keys.SelectMany(endpoint => listed[endpoint])
+                .Select(container => ContainerLookups.RulesOf(container, _containers, _exits, _isDryRun))
+                .FirstOrDefault();
+            if (sandbox.Lookups == former)
+            {
+                continue;
+            }
+
+            // A server updates its rules for new neighbours by itself, and not at each start of a container.
+            if (former is null || sandbox.Lookups != former with { Neighbours = sandbox.Lookups?.Neighbours ?? [] })
+            {
+                sandbox.AppliedVirtualIps = null;
+            }
+
+            Publish(sandbox);
+            Advance(sandbox);
+        }
+    }
+
+    /// <summary>
+    /// Holds a container whose lookups are restricted until its rules are in place. Before Docker 28, a starting
+    /// container's sandbox appears only after the reply.
+    /// </summary>
+    private void OnJoining(ContainerJoining joining)
+    {
+        EndpointSandbox? restricted = joining.Endpoints.Select(_containers.Sandboxes.GetValueOrDefault)
+            .FirstOrDefault(one => one is not null && _sandboxes.GetValueOrDefault(one.SandboxPath) is
+            {
+                Lookups.GuardsEngine: true,
+            });
+        if (restricted is { EngineResolver: true } && _servers.HasAppeared(restricted.SandboxPath))
+        {
+            OnServe(new(restricted.Endpoint));
+        }
+        else
+        {
+            Sender.Tell(Acknowledged.Instance);
+        }
     }
 
     private void OnServe(ServeSandbox asked)
@@ -320,7 +386,11 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
                     Apply(sandbox);
                 }
 
-                Answer(sandbox.AwaitingServer, Acknowledged.Instance);
+                if (sandbox.Lookups is null || !Queue.IsRunning(path))
+                {
+                    Answer(sandbox.AwaitingServer, Acknowledged.Instance);
+                }
+
                 break;
             case SandboxState.Serving when !Queue.IsRunning(path):
                 Stop(sandbox);
@@ -343,7 +413,11 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         string path = sandbox.Place.Path;
         Queue.Start(path);
         sandbox.State = SandboxState.Stopping;
-        Await(sandbox.Server!.DisposeAsync().AsTask(), () => new Stopped(path, null), cause => new Stopped(path, cause));
+
+        // A server that is only being replaced leaves its rules, so that no restricted lookup passes meanwhile.
+        bool keepsRules = sandbox is { Endpoints.Count: > 0, Lookups.GuardsEngine: true };
+        Task stopping = keepsRules ? sandbox.Server!.SuspendAsync() : sandbox.Server!.DisposeAsync().AsTask();
+        Await(stopping, () => new Stopped(path, null), cause => new Stopped(path, cause));
     }
 
     private void Apply(Sandbox sandbox)

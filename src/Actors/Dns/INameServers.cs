@@ -13,8 +13,11 @@ public interface INameServers : IBlockingAdapter
     void WatchRules(Action<string> drifted);
 
     /// <summary>Reports the outside names that some sandboxes resolve. It replaces an earlier watch.</summary>
-    /// <param name="observers">By the sandbox's path. Each is called from any thread, and the reply awaits it.</param>
-    void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers);
+    /// <param name="observers">By the sandbox's path.</param>
+    void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers);
+
+    /// <summary>Whether Docker has created the sandbox yet.</summary>
+    bool HasAppeared(string sandboxPath);
 
     /// <summary>Waits for the sandbox, with a timeout, then serves DNS in it, adopting what a previous daemon left.</summary>
     /// <exception cref="SandboxGoneException">The sandbox did not appear, or ended meanwhile.</exception>

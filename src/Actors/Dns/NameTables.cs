@@ -60,7 +60,10 @@ internal sealed class NameTables
             sandbox.Endpoints.Values.Distinct().Select(Names).OfType<NetworkNames>(),
             sandbox.Links.Values.SelectMany(links => links),
             running.IsStale ? container with { IsPending = false } : container,
-            sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty);
+            sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty)
+        {
+            Lookups = sandbox.Lookups,
+        };
     }
 
     /// <summary>Null for a network that the view does not hold.</summary>

@@ -17,6 +17,9 @@ internal sealed class Sandbox(NameSandbox place)
     /// <summary>The engine's last report on its container, or what a previous daemon saved of it; null before the first.</summary>
     public ContainerDns? Container { get; set; }
 
+    /// <inheritdoc cref="NameTable.Lookups"/>
+    public LookupRules? Lookups { get; set; }
+
     public SandboxState State { get; set; } = SandboxState.Waiting;
 
     /// <summary>The settings that the current server was started with.</summary>

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Egress;
@@ -13,15 +14,19 @@ public static class ContainerLists
             ? string.Join(',', container.NetworkLists.Select(one => one.Network).Distinct())
             : container.AsOwner.Networks;
         EgressList list = container.Egress;
+        ImmutableArray<EgressRoute>? throughExit = exits.LookupRoutesOf(list, site);
+        IEnumerable<EgressRoute> local = throughExit is null && LookupRules.AllowsAnyName(list) ? site.DnsRoutes : [];
         return new(
             container.Name,
             networks,
             container.Endpoints,
             list,
             label is null ? $"the option egress of network {networks}" : $"its label {EgressList.Label}",
-            container.Labels is null ? null : [.. list.Rules.SelectMany(exits.RoutesOf), .. site.DnsRoutes],
+            container.Labels is null ? null : [.. throughExit ?? [], .. list.Rules.SelectMany(exits.RoutesOf), .. local],
             container.Links?.Links ?? [])
         {
+            Id = container.Id,
+            LookupRoutes = throughExit,
             Bypass = container.IsUnidentified ? null : FindBypass(container),
             IsBypassed = container.Links is { HasForeignGateway: true },
         };
@@ -53,6 +58,12 @@ public static class ContainerLists
         foreach (Problem problem in container.List.Rules.SelectMany(rule => exits.ProblemsOf(rule, name)))
         {
             yield return problem;
+        }
+
+        if (container.LookupRoutes is [] && LookupRules.FindExits(container.List) is { } hosts)
+        {
+            const string Reason = "its setting egress.exit-for covers no DNS server for the container's lookups";
+            yield return EgressProblems.ExitUnusable.Raise($"{name} {hosts.Split('+')[0]}", (name, hosts, Reason));
         }
     }
 

@@ -3,6 +3,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Egress;
@@ -28,7 +29,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private readonly EgressSettings _settings;
     private readonly MeshNodeParts _parts;
     private readonly EgressRecorder _recorder;
-    private readonly List<NameResolved> _waiting = [];
+    private readonly List<LookupEvent> _waiting = [];
     private LocalContainers? _local;
     private ImmutableSortedSet<NodeId> _dead = [];
     private ImmutableArray<EgressContainer> _containers = [];
@@ -50,7 +51,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Receive<LocalContainers>(OnContainers);
         Receive<ContainerJoining>(OnJoining);
         Receive<BridgeReady>(ready => Enforce(ready.Asker));
-        Receive<NameResolved>(OnResolved);
+        Receive<LookupEvent>(OnLookup);
         Receive<GetEgressStatus>(_ => OnGetStatus());
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<Acknowledged>(_ => { });
@@ -79,7 +80,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     {
         base.PreStart();
         Context.System.EventStream.Subscribe<MembershipView>(Self);
-        Context.System.EventStream.Subscribe<NameResolved>(Self);
+        Context.System.EventStream.Subscribe<LookupEvent>(Self);
         LocalContainersActor.Subscribe(Context);
         _parts.Membership.Tell(new GetMembershipView());
     }
@@ -96,6 +97,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         .Where(one => one.Links.Any(link => _kernel.LearnedBy(link.Index).Count >= LearnedAddresses.CountMax))
         .Select(one => EgressProblems.NamesFull.Raise(one.Name, one.Name))
         .Concat(_savedRulesets.Select(file => EgressProblems.SavedRuleset.Raise(file, file)))
+        .Concat(_recorder.RefusalNotices(_containers, _site ?? EgressSite.Empty))
         .Concat(_problems)
         .DistinctBy(problem => problem.Key);
 
@@ -173,9 +175,11 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Reconcile(pass);
         Record(reading);
         _filtered = [.. _filtered.Union(Applied?.Filtered.Select(one => one.Link.Index) ?? [])];
-        Announce(view, ExitHosts.Offer, _settings.ExitFor.Rules.IsEmpty ? "" : $"{_settings.ExitFor}");
+        EgressList offer = (_site ?? EgressSite.Empty).WithResolvers(_settings.ExitFor);
+        Announce(view, ExitHosts.Offer, offer.Rules.IsEmpty ? "" : $"{offer}");
         Announce(view, HasLists, _containers.IsEmpty ? "" : "true");
-        _waiting.RemoveAll(TryOpen);
+        PublishExitResolvers();
+        _waiting.RemoveAll(TryHandle);
     }
 
     /// <summary>Whether a previous daemon may have begun its hold for this container.</summary>
@@ -265,19 +269,34 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             : Acknowledged.Instance);
     }
 
-    private void OnResolved(NameResolved resolved)
+    private void PublishExitResolvers()
     {
-        if (!TryOpen(resolved))
+        ImmutableSortedDictionary<string, ValueArray<IPAddress>?> servers = ExitResolvers.None.ByContainer;
+        foreach (EgressContainer container in _containers.Where(one => LookupRules.FindExits(one.List) is not null))
         {
-            _waiting.Add(resolved);
+            IEnumerable<IPAddress>? own = container.LookupRoutes?.Select(one => one.Rule.Subnet!.Value.BaseAddress);
+            servers = servers.SetItem(container.Id, own is null ? null : [.. own.Distinct()]);
+        }
+
+        if (!servers.IsEmpty)
+        {
+            Context.System.EventStream.Publish(new ExitResolvers(servers));
+        }
+    }
+
+    private void OnLookup(LookupEvent lookup)
+    {
+        if (!TryHandle(lookup))
+        {
+            _waiting.Add(lookup);
             _waiting.RemoveRange(0, Math.Max(0, _waiting.Count - WaitingLookupsMax));
         }
     }
 
     /// <returns>False if the lookup must wait for its container's rules.</returns>
-    private bool TryOpen(NameResolved resolved)
+    private bool TryHandle(LookupEvent lookup)
     {
-        LocalContainer? container = _local?.With(resolved.Endpoint);
+        LocalContainer? container = _local?.With(lookup.Endpoint);
         bool isEarly = container is { NeedsRules: true, HasExited: false }
             and ({ Labels: null } or { IsStarting: true } or { Links: null, ProcessId: not 0 });
         if (isEarly || !IsReady || IsQueued(Pass.Change))
@@ -285,20 +304,49 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             return false;
         }
 
-        if (container?.Links is { GatewayLink: not null } links)
+        int[] links = [.. (container?.Links?.Links ?? []).Where(link => !link.IsIngress).Select(link => link.Index)];
+        switch (lookup)
+        {
+            case NameAsked asked:
+                OnAsked(asked, container, links);
+                break;
+            case NameResolved resolved:
+                OnResolved(resolved, container, links);
+                break;
+        }
+
+        return true;
+    }
+
+    private void OnAsked(NameAsked asked, LocalContainer? container, int[] links)
+    {
+        bool isAlias = links.Any(link => _kernel.IsAlias(link, asked.Name));
+        if (container is not null && asked.CountsRefusal && !isAlias)
+        {
+            _recorder.NoteRefusal(container, asked.Name);
+        }
+
+        asked.IsAlias.TrySetResult(isAlias);
+    }
+
+    private void OnResolved(NameResolved resolved, LocalContainer? container, int[] links)
+    {
+        if (container is not null)
         {
             _recorder.Note(container, resolved.Lookup);
+        }
+
+        if (resolved.Opened is { } opened)
+        {
             KernelResult result = new();
-            foreach (ContainerLink link in links.Links.Where(link => !link.IsIngress))
+            foreach (int link in links)
             {
-                result.Try(KernelObject.Entry, "domain names", () => _kernel.Learn(link.Index, resolved.Lookup));
+                result.Try(KernelObject.Entry, "domain names", () => _kernel.Learn(link, resolved.Lookup));
             }
 
             Record(result);
+            opened.TrySetResult();
         }
-
-        resolved.Opened?.TrySetResult();
-        return true;
     }
 
     private void PublishCounts()

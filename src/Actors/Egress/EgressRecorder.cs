@@ -9,10 +9,15 @@ namespace MeshNet.Actors.Egress;
 internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
 {
     private readonly SortedDictionary<string, RecentLookups> _lookups = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (ConnectionOwner Owner, RefusedLookups Lookups)> _refused =
+        new(StringComparer.Ordinal);
+
     private LocalContainer[] _counted = [];
 
     /// <summary>Whether a container is about to lose its link, so that its counts must be taken first.</summary>
-    public bool LosesAny(LocalContainers next) => _counted.Select(LinkOf).Except(next.All.Select(LinkOf)).Any();
+    public bool LosesAny(LocalContainers next) =>
+        _counted.Select(LinkOf).Except(next.All.Select(LinkOf)).Any()
+        || _refused.Keys.Except(next.All.Select(one => one.Id)).Any();
 
     public void Follow(LocalContainers containers)
     {
@@ -21,6 +26,8 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         {
             _lookups.Remove(gone);
         }
+
+        Array.ForEach([.. _refused.Keys.Except(containers.All.Select(one => one.Id))], gone => _refused.Remove(gone));
     }
 
     public void Note(LocalContainer container, DnsLookup lookup)
@@ -29,6 +36,21 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         _lookups[container.Id].Add(lookup);
     }
 
+    public void NoteRefusal(LocalContainer container, string name)
+    {
+        _refused.TryAdd(container.Id, (container.AsOwner, new()));
+        _refused[container.Id].Lookups.Add(name, time.Now);
+    }
+
+    public IEnumerable<Problem> RefusalNotices(IEnumerable<EgressContainer> containers, EgressSite site) =>
+        from container in containers
+        let latest = _refused.GetValueOrDefault(container.Id).Lookups?.Latest
+        where time.Now - latest?.Time < ConnectionHistory.RefusalLifetime && container.List.Error is null
+        let name = latest!.Value.Name
+        let named = container.LabelWith(new(Subnet: null, IsInternet: true, Ports: null) { Name = name })
+        let any = container.LabelWith(LookupRules.RulesFor(site.Resolvers.FirstOrDefault(IPAddress.Loopback)).First())
+        select EgressProblems.LookupRefused.Raise(container.Name, (container.Name, name, named, any));
+
     /// <exception cref="IOException">The kernel cannot be read.</exception>
     public ImmutableArray<ConnectionRecord> Take(MeshView view, EgressSite site)
     {
@@ -36,12 +58,22 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
             [.. _counted.Select(LinkOf)],
             [.. _counted.Where(one => one.IsWatched).SelectMany(one => one.Links!.GatewayAddresses)]);
         Lazy<HostPaths> paths = new(() => new(view));
-        return [.. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, site, paths))];
+        IEnumerable<ConnectionRecord> lookups =
+            from refused in _refused.Values
+            from name in refused.Lookups.Take()
+            select new ConnectionRecord(
+                refused.Owner, ConnectionDirection.Outbound, ConnectionOutcome.Refused, name.Key,
+                ConnectionRecord.Lookup, name.Value, time.Now);
+        return
+        [
+            .. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, site, paths)),
+            .. lookups,
+        ];
     }
 
     private static int LinkOf(LocalContainer container) => container.Links?.GatewayLink?.Index ?? 0;
 
-    /// <summary>Every list allows these.</summary>
+    /// <summary>A list needs no entry for these.</summary>
     private static bool IsLookup(EgressCount count, EgressSite site) =>
         count is { Outcome: ConnectionOutcome.Allowed, What: "udp/53" or "tcp/53" }
             && site.Resolvers.Contains(count.To);

@@ -26,6 +26,9 @@ public interface IEgressKernel : IBlockingAdapter
     /// <exception cref="IOException">The kernel refused. The next reconcile opens them.</exception>
     void Learn(int link, DnsLookup lookup);
 
+    /// <summary>Whether a name is the CNAME target of one on a link's list, and its TTL has not expired.</summary>
+    bool IsAlias(int link, string name);
+
     IReadOnlyCollection<LearnedAddress> LearnedBy(int link);
 
     /// <summary>A link that the plan does not mention keeps its rules for as long as it exists.</summary>

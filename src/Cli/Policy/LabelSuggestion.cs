@@ -92,7 +92,10 @@ public static class LabelSuggestion
         where AllowLabel.CanName(name) && Lasting(name) == name
         select $"from:{name}";
 
-    /// <summary>A name can neither open a private address nor have an exit host, so those keep their form.</summary>
+    /// <summary>
+    /// A name can neither open a private address nor have an exit host, so those keep their form. A private address
+    /// needs its name as well, for the lookup.
+    /// </summary>
     private static IEnumerable<string> DestinationsOf(ConnectionRow row, EgressList[] lists)
     {
         if (AddressText.Address(row.Peer) is not { } address)
@@ -109,8 +112,8 @@ public static class LabelSuggestion
             return [$"{rule with { Ports = null }}"];
         }
 
-        return row.Names.Where(name => DomainPattern.IsName(name) && EgressRule.IsPublic(address, []))
-            .DefaultIfEmpty($"{address}");
+        IEnumerable<string> names = row.Names.Where(DomainPattern.IsName);
+        return EgressRule.IsPublic(address, []) ? names.DefaultIfEmpty($"{address}") : names.Prepend($"{address}");
     }
 
     /// <summary>Present rules keep their order and their ranges, which decide between exit hosts.</summary>
@@ -143,10 +146,17 @@ public static class LabelSuggestion
         return string.Join(' ', ranges.Select(range => $"{range.Protocol}/{range.Numbers}"));
     }
 
+    private static string Preposition(ConnectionRow row) => row switch
+    {
+        { Inbound: true } => "from",
+        { What: ConnectionRecord.Lookup } => "of",
+        _ => "to",
+    };
+
     private static string? List(string title, IEnumerable<ConnectionRow> rows)
     {
         IEnumerable<string> texts = rows.Select(
-            row => $"{row.What} {(row.Inbound ? "from" : "to")} {Lasting(row.Names.FirstOrDefault(row.Peer))}");
+            row => $"{row.What} {Preposition(row)} {Lasting(row.Names.FirstOrDefault(row.Peer))}");
         return texts.Distinct().ToArray() is [_, ..] some ? $"{title}: {Printable.List(some)}" : null;
     }
 }

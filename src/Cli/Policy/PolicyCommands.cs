@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Cli.Policy;
 
@@ -117,6 +118,7 @@ public static class PolicyCommands
     private static string Describe(RefusedRow one) => one switch
     {
         { To: null } => $"{one.What} from {one.From} ({one.Packets})",
+        { What: ConnectionRecord.Lookup } => $"lookup of {one.To} ({one.Packets})",
         { Dropped: true } => $"{one.What} to {one.To} ({one.Packets}, by this host's firewall or routes)",
         { Name: null } => $"{one.What} to {one.To} ({one.Packets})",
         _ => $"{one.What} to {one.To} [{one.Name}] ({one.Packets})",

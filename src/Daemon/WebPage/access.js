@@ -64,7 +64,8 @@ export function describeAccess(endpoints) {
 /** @param {Access | undefined} access */
 function describeRefusals(access) {
   const lines = (access?.Connections ?? []).filter(one => !one.Allowed).map(one => {
-    const peer = one.Inbound ? `from ${one.Peer}` : `to ${peerOf(one)}`;
+    const outward = one.What === 'lookup' ? 'of' : 'to';
+    const peer = one.Inbound ? `from ${one.Peer}` : `${outward} ${peerOf(one)}`;
     return `${timeOf(one.Last)}: ${one.What} ${peer}, ${plural(one.Count, 'packet')}`;
   });
   const rest = lines.length > RefusalsMost ? [`and ${lines.length - RefusalsMost} earlier`] : [];

@@ -6,7 +6,7 @@ namespace MeshNet.Features.Dns;
 public static class DnsFeature
 {
     public static readonly Feature Names = new(
-        host => DnsActor.Feature(host.NameServers),
+        host => DnsActor.Feature(host.NameServers, host.Settings.Driver.IsPolicyDryRun),
         new ProblemFeature(
             "DNS and virtual IPs",
             [

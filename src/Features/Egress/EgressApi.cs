@@ -81,8 +81,18 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             address is null ? await ResolveAsync(endpoint, name!, cancellation).ConfigureAwait(false) : [address];
         EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
         EgressContainer? container = status.Containers.FirstOrDefault(one => one.Endpoints.Contains(endpoint.Id));
-        address = found.FirstOrDefault(one => container?.FindRoute(one, wanted, status.Site) is not null, found[0]);
         NetworkRecord[] networks = NetworksOf(view, endpoint);
+        string place = $"{wanted.Protocol}/{wanted.Numbers}";
+        if (found.Length == 0)
+        {
+            LookupRules? rules = container is null ? null : new(container.List) { IsDryRun = status.IsDryRun };
+            string refusal = rules is { RefusesUnlisted: true } && !rules.Lists(name!)
+                ? container!.ExplainRefusedLookup(name!, wanted)
+                : throw ControlException.NotFound($"'{name}' {Unresolved} {endpoint.Title}");
+            return new(networks[0].Name, endpoint.Title, name!, place, Allowed: false, refusal);
+        }
+
+        address = found.FirstOrDefault(one => container?.FindRoute(one, wanted, status.Site) is not null, found[0]);
         bool isInternal = networks.All(network => network.Internal) && container is not { IsBypassed: true };
         (bool isAllowed, string reason) = isInternal
             ? (false, "its networks in the mesh are internal")
@@ -97,7 +107,6 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             note += $". But it can bypass the list, because {bypass}";
         }
 
-        string place = $"{wanted.Protocol}/{wanted.Numbers}";
         return new(networks[0].Name, endpoint.Title, name ?? $"{address}", place, isAllowed, reason + note)
         {
             DryRun = isDryRun,
@@ -117,9 +126,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
             throw ControlException.NotFound($"{endpoint.Title} has no process to look {name} up in: give an address");
         }
 
-        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false) is [_, ..] found
-            ? found
-            : throw ControlException.NotFound($"'{name}' {Unresolved} {endpoint.Title}");
+        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false);
     }
 
     private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(

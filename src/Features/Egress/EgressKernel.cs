@@ -23,6 +23,8 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 
     public void Learn(int link, DnsLookup lookup) => _rules.Learn(link, lookup);
 
+    public bool IsAlias(int link, string name) => _rules.IsAlias(link, name);
+
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _rules.LearnedBy(link);
 
     public KernelResult Reconcile(EgressPlan plan, bool comparesAll) => _rules.Ensure(plan, comparesAll);

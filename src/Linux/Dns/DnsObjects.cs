@@ -7,8 +7,8 @@ namespace MeshNet.Linux.Dns;
 /// <summary>The kernel objects of DNS and virtual IPs.</summary>
 public static class DnsObjects
 {
-    private static string DnsRules =>
-        SandboxRules.Rules(Example, Example, [], ResolverFile.Fallbacks([Example.Address]), TimeSpan.FromSeconds(3));
+    private static string DnsRules => SandboxRules.Rules(
+        Example, Example, [], ResolverFile.Fallbacks([Example.Address]), TimeSpan.FromSeconds(3), engineNames: []);
 
     private static string Balancing =>
         VirtualIpRules.Rules([new(Ipv4.ToUnit(Example.Address), [Ipv4.ToUnit(Example.Address)])]);

@@ -38,25 +38,29 @@ public sealed class SandboxRules : IDisposable
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
 
     private readonly NetworkNamespace _sandbox;
-    private readonly Func<ImmutableArray<DnsFallback>, bool, string> _rules;
+    private readonly Func<ImmutableArray<DnsFallback>, string[]?, bool, string> _rules;
     private readonly Socket _datagrams;
     private readonly SocketAsyncEventArgs _beat = new();
     private ImmutableArray<DnsFallback> _fallbacks;
+    private string[]? _engineNames;
     private bool _sending;
 
     /// <param name="datagrams">The UDP socket for queries; heartbeats are sent from it.</param>
     /// <param name="otherServers">Further servers whose queries are redirected to us.</param>
     /// <param name="fallbacks">The proxy addresses in the container's resolv.conf.</param>
+    /// <param name="engineNames">The only names that Docker's resolver may be asked for; null for all.</param>
     public SandboxRules(
-        NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen)
+        NetworkNamespace sandbox, Socket datagrams, Socket listener, IEnumerable<IPAddress> otherServers, ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen,
+        string[]? engineNames)
     {
+        _engineNames = engineNames;
         _sandbox = sandbox;
         _datagrams = datagrams;
         IPEndPoint udp = (IPEndPoint)datagrams.LocalEndPoint!;
         IPEndPoint tcp = (IPEndPoint)listener.LocalEndPoint!;
         IPAddress[] others = [.. otherServers];
         _fallbacks = fallbacks;
-        _rules = (current, rewritesReplies) => Rules(udp, tcp, others, current, failOpen, rewritesReplies);
+        _rules = (current, names, rewrites) => Rules(udp, tcp, others, current, failOpen, rewrites, names);
         _beat.SetBuffer(new byte[1]);
         _beat.RemoteEndPoint = new IPEndPoint(Resolver, BeatPort);
         _beat.Completed += (_, _) => Volatile.Write(ref _sending, false);
@@ -64,19 +68,20 @@ public sealed class SandboxRules : IDisposable
 
     /// <summary>Replaces the table's contents with the rules, in one transaction.</summary>
     /// <exception cref="IOException">The kernel refused.</exception>
-    public void Install() => Install(_fallbacks);
+    public void Install() => Install(_fallbacks, _engineNames);
 
-    /// <summary>Installs the rules again if these are other fallbacks than they have.</summary>
-    public void Use(ImmutableArray<DnsFallback> fallbacks)
+    /// <summary>Installs the rules again if these are other fallbacks or names than they have.</summary>
+    public void Use(ImmutableArray<DnsFallback> fallbacks, string[]? engineNames)
     {
-        if (!fallbacks.SequenceEqual(_fallbacks))
+        if (!fallbacks.SequenceEqual(_fallbacks) || engineNames != _engineNames)
         {
-            Install(fallbacks);
+            Install(fallbacks, engineNames);
+            _engineNames = engineNames;
             _fallbacks = fallbacks;
         }
     }
 
-    private void Install(ImmutableArray<DnsFallback> fallbacks)
+    private void Install(ImmutableArray<DnsFallback> fallbacks, string[]? engineNames)
     {
         try
         {
@@ -89,7 +94,7 @@ public sealed class SandboxRules : IDisposable
         }
 
         void Write(bool rewritesReplies) =>
-            NftablesRunner.Replace($"ip {Table}", _rules(fallbacks, rewritesReplies), _sandbox);
+            NftablesRunner.Replace($"ip {Table}", _rules(fallbacks, engineNames, rewritesReplies), _sandbox);
     }
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
@@ -127,7 +132,8 @@ public sealed class SandboxRules : IDisposable
 
     public static string Rules(
         IPEndPoint datagrams, IPEndPoint streams, IEnumerable<IPAddress> otherServers,
-        ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen, bool rewritesReplies = false)
+        ImmutableArray<DnsFallback> fallbacks, TimeSpan failOpen, bool rewritesReplies = false,
+        string[]? engineNames = null)
     {
         string servers = $"{{ {string.Join(", ", otherServers.Concat(fallbacks.Select(fallback => fallback.Proxy)).Prepend(Resolver).Distinct())} }}";
         string life = string.Create(CultureInfo.InvariantCulture, $"{(long)failOpen.TotalMilliseconds}ms");
@@ -175,6 +181,7 @@ public sealed class SandboxRules : IDisposable
                     th sport 53 ct original ip daddr {{servers}} ct zone != {{zone}} {{s_isServed}} goto foreign
                 }
             {{Sources(fallbacks)}}
+            {{(engineNames is null ? "" : EngineGuardRules.Chains(Resolver, engineNames, fallbacks.IsEmpty))}}
             }
             """;
     }

@@ -37,6 +37,8 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
     /// <inheritdoc cref="LinkFilters.Learn"/>
     public void Learn(int link, DnsLookup lookup) => _links.Learn(link, lookup);
 
+    public bool IsAlias(int link, string name) => _links.IsAlias(link, name);
+
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _links.LearnedBy(link);
 
     /// <summary>What comes and goes with containers is no drift, and is not reported as an edit.</summary>

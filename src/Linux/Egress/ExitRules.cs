@@ -108,7 +108,7 @@ internal static class ExitRules
     private static string Serving(TransitPlan transit, EgressList offer, EgressSite site)
     {
         DestinationRules destinations = new(
-            [.. offer.Rules.Select(rule => new EgressRoute(rule))],
+            [.. site.WithResolvers(offer).Rules.Select(rule => new EgressRoute(rule))],
             site,
             route => route.Rule.IsInternet ? "goto internet" : "goto serve");
         string lookup = destinations.Lookup(TransitAddresses.V4);

@@ -32,6 +32,10 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) =>
         _learned.GetValueOrDefault(link)?.Addresses.All ?? [];
 
+    public bool IsAlias(int link, string name) =>
+        _written.TryGetValue(link, out (FilteredLink Link, EgressSite, string?) written)
+        && NameSets.PatternsOf(written.Link).Any(pattern => _learned[link].Aliases.Has(pattern, name, Now));
+
     /// <summary>Opens a lookup's addresses, if the link's list has the name or one that leads to it.</summary>
     /// <exception cref="NftablesException">The table is gone. The next one will have the addresses.</exception>
     public void Learn(int link, DnsLookup lookup)

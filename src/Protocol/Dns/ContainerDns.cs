@@ -14,6 +14,12 @@ public sealed record ContainerDns
     /// <summary>Its networks whose names only Docker's resolver knows, such as a Compose project's bridge.</summary>
     public ImmutableArray<NetworkRank> LocalNetworks { get; init; } = [];
 
+    /// <summary>Its <c>--link</c> aliases on those networks, in lower case.</summary>
+    public ImmutableArray<string> LocalLinks { get; init; } = [];
+
+    /// <summary>The subnets of all its Docker networks; null while one of them is not known.</summary>
+    public ImmutableArray<IPNetwork>? Subnets { get; init; }
+
     /// <summary><c>gw-priority</c> by network name.</summary>
     public ImmutableSortedDictionary<string, long> Priorities { get; init; } = ImmutableSortedDictionary<string, long>.Empty;
 

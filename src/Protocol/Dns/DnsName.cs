@@ -47,6 +47,14 @@ public readonly record struct ReverseName(UInt128 Address, bool IsIpv6)
     private const string Ipv6Suffix = ".ip6.arpa";
     private const int Ipv6Digits = 32;
 
+    public static string Of(IPAddress address)
+    {
+        byte[] bytes = address.GetAddressBytes();
+        return bytes.Length == sizeof(uint)
+            ? string.Join('.', Enumerable.Reverse(bytes)) + Suffix
+            : string.Join('.', Convert.ToHexStringLower(bytes).Reverse()) + Ipv6Suffix;
+    }
+
     /// <param name="name">In lower case, without the final dot.</param>
     /// <returns>Null for any other name.</returns>
     public static ReverseName? Read(ReadOnlySpan<char> name) =>

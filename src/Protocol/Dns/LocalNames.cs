@@ -13,6 +13,8 @@ public sealed class LocalNames
 
     private LocalNames(ImmutableSortedDictionary<NameText, ImmutableArray<string>> networks) => _networks = networks;
 
+    public IEnumerable<string> All => _networks.Keys.Select(name => $"{name}");
+
     /// <param name="name">In lower case.</param>
     public ImmutableArray<string> NetworksWith(NameText name) => _networks.GetValueOrDefault(name, []);
 

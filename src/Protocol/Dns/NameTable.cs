@@ -27,6 +27,14 @@ public sealed class NameTable
 
     public ContainerDns Container { get; }
 
+    /// <summary>Null if no egress list affects the container's lookups.</summary>
+    public LookupRules? Lookups { get; init; }
+
+    /// <summary>The names that Docker's resolver has on the container's networks outside the mesh.</summary>
+    public IEnumerable<string> EngineNames => Container.LocalNetworks.IsEmpty
+        ? []
+        : _localNames.All.Where(HasLocal).Concat(Container.LocalLinks);
+
     /// <summary>A WireGuard client may send all its lookups here, so only names in <see cref="Domain"/> are ours, and all others are forwarded.</summary>
     public bool IsForClient { get; init; }
 
@@ -38,6 +46,9 @@ public sealed class NameTable
 
     /// <inheritdoc cref="Holds(uint)"/>
     public bool Holds(IPAddress address) => _networks.Any(network => network.Record.HolderOf(address) is not null);
+
+    /// <summary>Whether the name is one of <see cref="EngineNames"/>.</summary>
+    public bool HasLocal(string name) => IsLocal(name, before: null) || Container.LocalLinks.Contains(name);
 
     /// <summary>Whether a local network may turn out to take precedence for this name, once the engine has reported on the container.</summary>
     public bool IsUndecided(NameText name) => Container.IsPending && (Container.AreLocalNamesPending || !_localNames.NetworksWith(name).IsEmpty);

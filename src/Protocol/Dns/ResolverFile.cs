@@ -26,6 +26,13 @@ public static class ResolverFile
         return servers.ToImmutable();
     }
 
+    /// <summary>The search list in lower case. Of several lines, the last counts.</summary>
+    public static ImmutableArray<string> SearchDomains(string text)
+    {
+        string[]? line = Lines(text).Select(Fields).LastOrDefault(words => words is ["search" or "domain", ..]);
+        return [.. (line ?? []).Skip(1).Select(domain => NameComparer.Fold(domain).TrimEnd('.'))];
+    }
+
     /// <summary>
     /// The servers that take over while the daemon is down, each with the proxy address under which <see cref="Redirect"/> lists it. Resolver libraries read
     /// three servers, so there are two at most. The proxy addresses are reserved (RFC 1112), so they hide no real server.

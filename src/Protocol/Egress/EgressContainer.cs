@@ -12,6 +12,8 @@ public sealed record EgressContainer(
     ImmutableArray<EgressRoute>? Routes,
     ImmutableArray<ContainerLink> Links)
 {
+    public string Id { get; init; } = "";
+
     /// <summary>How the container can bypass its list; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
@@ -19,6 +21,9 @@ public sealed record EgressContainer(
     public bool IsBypassed { get; init; }
 
     public ImmutableArray<LearnedAddress> Learned { get; init; } = [];
+
+    /// <inheritdoc cref="ExitHosts.LookupRoutesOf"/>
+    public ImmutableArray<EgressRoute>? LookupRoutes { get; init; }
 
     /// <returns>Null if the network has no list. One that this version cannot parse allows nothing.</returns>
     public static EgressList? ListOf(NetworkRecord network)
@@ -34,6 +39,13 @@ public sealed record EgressContainer(
         site.RoutesTo(address, Routes ?? [])
             .Concat((Routes ?? []).Where(route => route.Rule.Name is { } name && Learned.Contains(new(name, address))))
             .FirstOrDefault(route => route.Rule.Ports?.Contains(port) != false);
+
+    /// <summary>Says why a name that is not on the list does not resolve.</summary>
+    public string ExplainRefusedLookup(string name, PortRange port) =>
+        $"it may not look the name up, because {Source} is '{List}'. To allow it, create the container again with "
+        + $"--label '{LabelWith(new(Subnet: null, IsInternet: true, port) { Name = name })}'";
+
+    public string LabelWith(EgressRule added) => $"{EgressList.Label}={new EgressList([.. List.Rules, added])}";
 
     /// <summary>Says what the kernel's rules do with a new connection, and why.</summary>
     /// <param name="name">The domain name that resolved to the address, if any.</param>
@@ -64,16 +76,17 @@ public sealed record EgressContainer(
             null when named is not null =>
                 (true, $"{Source} has '{named}', but {address} stays closed until {Name} looks the name up"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
-                + $"--label '{EgressList.Label}={new EgressList([.. List.Rules, Missing()])}'"),
+                + $"--label '{LabelWith(Missing())}'"),
             { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>
                 (false, $"{entry}, but exit hosts carry only IPv4"),
             { Exit: { } exit } when address.Equals(exit.Unserved) =>
                 (false, $"{entry}, but that is the own address of {exit.Name}, which is not the internet there"),
             { IsRefused: true } => (false, $"{entry}, but none of those hosts is an exit host for this destination"),
+            { Exit: { } exit } when rule is null => (true, $"its lookups go to this server, through {exit.Name}"),
             { Exit: { IsDead: true } exit } => (true, $"{entry}, but its exit host {exit.Name} is unreachable"),
             { Exit: { } exit } => (true, $"{entry}, and the connection leaves from {exit.Name}"),
             { Rule.Name: not null } => (true, $"{Source} has '{route.Rule}', and a lookup gave it {address}"),
-            _ when rule is null => (true, "its host's DNS servers are always allowed"),
+            _ when rule is null => (true, "it may look up any name, so its host's DNS servers are allowed"),
             _ => (true, entry),
         };
 

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Protocol.Egress;
@@ -59,12 +60,18 @@ public sealed record EgressSite(ValueArray<IPNetwork> Local, ValueArray<IPAddres
 {
     public static readonly EgressSite Empty = new([], []);
 
-    private const ushort DnsPort = 53;
-
     public IEnumerable<EgressRoute> DnsRoutes =>
-        from server in Resolvers
-        from protocol in ImmutableArray.Create("udp", "tcp")
-        select new EgressRoute(new(EgressRule.Only(server), IsInternet: false, new(protocol, DnsPort, DnsPort)));
+        Resolvers.SelectMany(LookupRules.RulesFor).Select(rule => new EgressRoute(rule));
+
+    /// <summary>An exit host for the internet also serves its DNS servers, so that lookups can leave from it.</summary>
+    public EgressList WithResolvers(EgressList offer)
+    {
+        IEnumerable<EgressRule> resolvers = Resolvers.Where(server => server.GetAddressBytes().Length == sizeof(uint))
+            .Take(ExitHosts.ResolversMax)
+            .SelectMany(LookupRules.RulesFor)
+            .Take(EgressList.RulesMax - offer.Rules.Length);
+        return offer.Rules.Any(LookupRules.ReachesInternet) ? new([.. resolvers.Union(offer.Rules)]) : offer;
+    }
 
     /// <summary>Behind 1:1 NAT, the address that this host advertises is on none of its links.</summary>
     public EgressSite WithAdvertised(IPAddress? address) =>

@@ -81,12 +81,16 @@ public static class EgressProblems
         "the domain names in the egress list of container {container} have too many addresses, so new ones are refused",
         Remedy.Steps("list the service's subnets instead of the names"));
 
-    public static readonly ProblemType<string> NamesForgeable = new(
-        "egress-names-forgeable",
+    public static readonly ProblemType<(string container, string name, string named, string any)> LookupRefused = new(
+        "egress-lookup-refused",
         Severity.Notice,
-        "container {container} has NET_ADMIN, so it can answer its own lookup of a name in its egress list, "
-            + "and open any public address on that entry's ports",
-        Remedy.Steps("list addresses instead of domain names, or take the capability away"));
+        "container {container} may not look up {name}. If it should, create it again with --label '{named}', "
+            + "or with --label '{any}' to let it look up any name",
+        Remedy.Inspect("meshnet policy ls"))
+    {
+        Help = "An egress list restricts DNS lookups too. The notice ends an hour after the last refused one.",
+        MessageHasAdvice = true,
+    };
 
     public static readonly ProblemType<string> LabelsUnsaved = new(
         "egress-labels-unsaved",
@@ -106,6 +110,6 @@ public static class EgressProblems
     public static ImmutableArray<ProblemType> All =>
     [
         Invalid, NotEnforced, NamesFull, LabelsUnsaved, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced,
-        ExitDrops, Denied, SavedRuleset, NamesForgeable,
+        ExitDrops, Denied, SavedRuleset, LookupRefused,
     ];
 }

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Edges;
 using MeshNet.Protocol.Ingress;
 
@@ -9,6 +10,12 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
 {
     /// <summary>The host attribute that has the destinations which a host serves.</summary>
     public const string Offer = "exit-for";
+
+    /// <summary>The DNS servers that are tried at one exit. Resolver libraries read no more than three in all.</summary>
+    public const int ResolversMax = 2;
+
+    /// <summary>Docker's choice for a container that can use none of its host's DNS servers.</summary>
+    private static readonly ImmutableArray<IPAddress> s_defaultResolvers = [new([8, 8, 8, 8]), new([8, 8, 4, 4])];
 
     private static readonly EgressRule s_ipv4 = new(new(IPAddress.Any, 0), IsInternet: false, Ports: null);
 
@@ -36,6 +43,32 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
             .Append(new(rule, IsRefused: true));
     }
 
+    /// <summary>The routes to the DNS servers of a list whose internet traffic all leaves from exits.</summary>
+    /// <returns>Null if its lookups leave from this host; empty if no exit serves them.</returns>
+    public ImmutableArray<EgressRoute>? LookupRoutesOf(EgressList list, EgressSite site)
+    {
+        if (LookupRules.FindExits(list) is not { } names)
+        {
+            return null;
+        }
+
+        Candidate[] candidates =
+        [
+            .. names.Split('+').Select(Find).Where(one => !one.Served.IsEmpty).OrderBy(one => one.Exit?.IsDead == true),
+        ];
+        if (candidates is [{ Exit: null }, ..])
+        {
+            return null;
+        }
+
+        EgressRule[] listed = [.. list.Rules.Where(IsOneDnsServer)];
+        IEnumerable<EgressRoute> routes = listed.Length > 0
+            ? listed.SelectMany(RoutesOf).Where(route => !route.IsRefused)
+            : candidates.Where(one => one.Exit is not null)
+                .SelectMany(one => ResolversAt(one, site).SelectMany(LookupRules.RulesFor).SelectMany(one.Serve));
+        return [.. routes.Distinct()];
+    }
+
     public IEnumerable<Problem> ProblemsOf(EgressRule rule, string container)
     {
         foreach (string name in rule.Exits.Split('+', StringSplitOptions.RemoveEmptyEntries))
@@ -52,6 +85,21 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
                 yield return (hasSpare ? EgressProblems.ExitReplaced : EgressProblems.ExitDead).Raise(name, name);
             }
         }
+    }
+
+    private static bool IsOneDnsServer(EgressRule rule) =>
+        LookupRules.IsDnsServer(rule) && rule.Subnet is { PrefixLength: 32 } subnet && s_ipv4.Covers(subnet.BaseAddress, []);
+
+    /// <summary>An exit host offers its own servers. An edge has none, so it carries queries to public ones.</summary>
+    private static IEnumerable<IPAddress> ResolversAt(Candidate exit, EgressSite site)
+    {
+        IPAddress[][] choices =
+        [
+            [.. exit.Served.Where(IsOneDnsServer).Select(rule => rule.Subnet!.Value.BaseAddress).Distinct()],
+            [.. site.Resolvers.Where(one => s_ipv4.Covers(one, []) && EgressRule.IsPublic(one, site.Local))],
+            [.. s_defaultResolvers],
+        ];
+        return choices.First(servers => servers.Length > 0).Take(ResolversMax);
     }
 
     private Candidate Find(string name)

@@ -45,6 +45,9 @@ public sealed record ConnectionRecord(
     long Count,
     DateTimeOffset Last)
 {
+    /// <summary>The <see cref="What"/> of a refused DNS lookup, whose <see cref="Peer"/> is the name.</summary>
+    public const string Lookup = "lookup";
+
     /// <summary>The network of an inbound connection.</summary>
     public string Network { get; init; } = "";
 

@@ -22,10 +22,12 @@ internal sealed class FakeNameServers : INameServers
 
     public void WatchRules(Action<string> drifted) => _drifted = drifted;
 
-    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers)
+    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers)
     {
         // These servers resolve no outside names.
     }
+
+    public bool HasAppeared(string sandboxPath) => true;
 
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {

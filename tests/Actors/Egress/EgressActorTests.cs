@@ -117,6 +117,8 @@ public sealed class EgressActorTests : EngineTestKit
 
         public void Learn(int link, DnsLookup lookup) => throw new NotSupportedException("no test resolves a name");
 
+        public bool IsAlias(int link, string name) => false;
+
         public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => [];
 
         public KernelResult Reconcile(EgressPlan plan, bool comparesAll)

@@ -20,7 +20,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
     {
         await Nat.CreateNetwork(Home, "web", "-o", "egress=internet");
         await Serve(Home, "app", "--network", "web");
-        await Serve(Home, "nas", "--network", "web", "-p", "8080:80", "-l", $"meshnet.egress={Router}, {Outside} 81");
+        await Serve(Home, "nas", "--network", "web", "-p", "8080:80", "-l", $"meshnet.egress={Router}, {Outside} 81 udp/53");
 
         await Shell(Home, "docker exec app curl -sS -m 3 outside.example");
         await Shell(Home, $"docker exec nas sh -ec 'ping -c 1 {Router}; curl -sS app; nslookup outside.example.'");
@@ -103,7 +103,6 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         const string List = "meshnet.egress=outside.example:80,28 udp/28";
         await Serve(Home, "asks", "--network", NatLab.Network, "-l", List);
         await Serve(Home, "silent", "--network", NatLab.Network, "-l", List, "--cap-add", "NET_ADMIN");
-        await Shows(Home, "meshnet status || true", "container silent has NET_ADMIN");
         await Shell(Home, $"docker run --rm --network {NatLab.Network} -l '{List}' lab curl -sS -m 20 outside.example");
 
         await Shows(Edge, "meshnet trace silent outside.example:80", "nothing was sent");

@@ -15,10 +15,12 @@ internal sealed class NameServers : INameServers
         // Simulated sandboxes have no rules that could be removed.
     }
 
-    public void WatchLookups(ImmutableSortedDictionary<string, Func<DnsLookup, Task>> observers)
+    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers)
     {
         // Simulated containers look up no outside names.
     }
+
+    public bool HasAppeared(string sandboxPath) => false;
 
     public Task<INameServer> StartAsync(NameSandbox sandbox, NameTable table, CancellationToken cancellation)
     {

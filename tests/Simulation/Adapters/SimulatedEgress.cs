@@ -34,6 +34,8 @@ internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
 
     public void Learn(int link, DnsLookup lookup) => throw new NotSupportedException("no outside name is simulated");
 
+    public bool IsAlias(int link, string name) => false;
+
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => [];
 
     public ImmutableArray<string> FindSavedRulesets() => [];

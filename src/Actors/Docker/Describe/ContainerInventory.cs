@@ -54,6 +54,8 @@ internal sealed class ContainerInventory
             ResolverFile = container.ResolverFile,
             IsResolverFileOwn = EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id),
             LocalNetworks = [.. local.Select(RankOf)],
+            LocalLinks = [.. local.SelectMany(one => one.Links).Select(link => NameComparer.Fold(link.Alias))],
+            Subnets = SubnetsOf(container),
             Priorities = byIsMesh[true].Where(endpoint => endpoint.Priority != 0)
                 .ToImmutableSortedDictionary(endpoint => endpoint.NetworkName, endpoint => endpoint.Priority, StringComparer.Ordinal),
         };
@@ -62,7 +64,7 @@ internal sealed class ContainerInventory
                 .. byIsMesh[true].Select(endpoint => EndpointId.Parse(endpoint.EndpointId)),
                 .. LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [],
             ],
-            [.. local.SelectMany(endpoint => endpoint.Aliases.Append(container.Name).Select(name => (name, endpoint.NetworkName)))]);
+            [.. local.SelectMany(endpoint => NamesOf(endpoint, container).Select(name => (name, endpoint.NetworkName)))]);
         Replace(container.Id, entry, dns);
         _containers[container.Id] = entry;
     }
@@ -76,6 +78,34 @@ internal sealed class ContainerInventory
 
     /// <summary>Docker's predefined networks have no DNS.</summary>
     private static bool HasNames(string network) => network is not ("bridge" or "host" or EngineNames.NoneMode);
+
+    /// <summary>Every name for which Docker's resolver answers with this endpoint.</summary>
+    private static IEnumerable<string> NamesOf(EngineEndpoint endpoint, EngineContainerDetails container) =>
+        endpoint.Aliases.Append(container.Name)
+            .SelectMany(name => new[] { name, $"{name}.{endpoint.NetworkName}" })
+            .Concat(new[] { endpoint.Address, endpoint.Ipv6Address }
+                .Select(text => AddressText.Address(text))
+                .OfType<IPAddress>()
+                .Select(ReverseName.Of));
+
+    private ImmutableArray<IPNetwork>? SubnetsOf(EngineContainerDetails container)
+    {
+        List<IPNetwork> subnets = [];
+        foreach (EngineEndpoint endpoint in container.Endpoints)
+        {
+            if (!_networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network))
+            {
+                return null;
+            }
+
+            foreach (string text in network.Subnets)
+            {
+                subnets.AddRange(IPNetwork.TryParse(text, out IPNetwork subnet) ? [subnet] : []);
+            }
+        }
+
+        return [.. subnets];
+    }
 
     private bool HasNames(EngineContainer container) =>
         container.Networks.Any(id => _networks.TryGetValue(id, out EngineNetwork? network) && HasNames(network.Name));

@@ -331,7 +331,7 @@ internal sealed class DescribeActor : WorkQueueActor
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
         NetworkRecord[] networks = NetworksOf(details);
-        _findings.Put(details, labels, networks, IsOnMesh(details), stackOwner);
+        _findings.Put(details, labels, IsOnMesh(details), stackOwner);
         CheckImage(details, networks);
         ContainerLabels marked = IsOnMesh(details) ? SplitData.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =

@@ -12,19 +12,13 @@ internal sealed class LabelFindings(ProblemReporter problems)
     private readonly SortedDictionary<string, Problem[]> _open = new(StringComparer.Ordinal);
 
     /// <summary>Values may be secrets, so the problems name only keys.</summary>
-    public void Put(
-        EngineContainerDetails container,
-        LabelSelection labels,
-        NetworkRecord[] networks,
-        bool isOnMesh,
-        string? stackOwner)
+    public void Put(EngineContainerDetails container, LabelSelection labels, bool isOnMesh, string? stackOwner)
     {
         string name = container.Name;
         Problem?[] found =
         [
             .. _open.GetValueOrDefault(container.Id, []).Where(IsFromImage),
             .. LabelChecks.Of(container, isOnMesh, stackOwner),
-            LabelChecks.FindForgeable(container, networks),
             labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
             labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
         ];

@@ -31,15 +31,6 @@ public static class LabelChecks
             : $"give its containers the label {meant}"
         select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, place));
 
-    /// <summary>Lookups pass through the container's own network stack, which NET_ADMIN controls.</summary>
-    public static Problem? FindForgeable(EngineContainerDetails container, NetworkRecord[] networks)
-    {
-        bool isForgeable = container.IsNetAdmin && networks
-            .Select(network => AccessLabels.Of(container.Labels).Egress ?? EgressContainer.ListOf(network))
-            .Any(list => list?.Rules.Any(rule => rule.Name is not null) == true);
-        return isForgeable ? EgressProblems.NamesForgeable.Raise(container.Name, container.Name) : null;
-    }
-
     /// <summary>The labels that open what the network alone would not, or that change the exit host.</summary>
     public static IEnumerable<string> Loosening(ImmutableSortedDictionary<string, string> labels, NetworkRecord network)
     {

@@ -1,0 +1,165 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Dns;
+
+/// <summary>The outside lookups of a container with an egress list (ADR 124).</summary>
+internal sealed partial class SandboxResolver
+{
+    private volatile bool _hasLinkRules;
+
+    private enum LookupPath
+    {
+        /// <summary>As for a container without a list. The answer opens nothing.</summary>
+        Usual,
+
+        /// <summary>A neighbour on a Docker network, which only Docker's resolver knows.</summary>
+        Engine,
+
+        Listed,
+        Exit,
+        Refused,
+
+        /// <summary>The list or the container's neighbours are not known yet.</summary>
+        Undecided,
+    }
+
+    /// <summary>Completes when the sandbox's rules let a query for the name reach Docker's resolver.</summary>
+    public Func<string, Task> AdmitToEngine { get; init; } = _ => Task.CompletedTask;
+
+    public Func<ImmutableArray<string>> ReadSearchDomains { get; init; } = () => [];
+
+    private async Task<LookupPath> ChoosePathAsync(string name, SandboxReach reach, bool isDiagnosis)
+    {
+        if (_table.Lookups is { IsPending: true })
+        {
+            Task timeout = Task.Delay(settings.UpstreamTimeout, stopping);
+            await WaitWhileAsync(table => table.Lookups is { IsPending: true }, timeout).ConfigureAwait(false);
+        }
+
+        if (_table.Lookups is not { } rules)
+        {
+            return LookupPath.Usual;
+        }
+
+        if (await IsNeighbourAsync(name, rules).ConfigureAwait(false))
+        {
+            return rules.GuardsEngine ? LookupPath.Engine : LookupPath.Usual;
+        }
+
+        if (rules.IsPending)
+        {
+            return LookupPath.Undecided;
+        }
+
+        if (rules.ExitServers is not null)
+        {
+            // A query on a link that has no rules yet would be dropped.
+            if (!_hasLinkRules)
+            {
+                await AskObserverAsync(name, countsRefusal: false).ConfigureAwait(false);
+                _hasLinkRules = true;
+            }
+
+            return reach == SandboxReach.Outside ? LookupPath.Exit : LookupPath.Usual;
+        }
+
+        if (await IsListedAsync(name, rules, isDiagnosis).ConfigureAwait(false))
+        {
+            return reach == SandboxReach.Outside ? LookupPath.Listed : LookupPath.Usual;
+        }
+
+        if (!rules.RefusesUnlisted)
+        {
+            return LookupPath.Usual;
+        }
+
+        bool mayBeNeighbour = _table.Container.IsPending || _table.Container.AreLocalNamesPending;
+        return mayBeNeighbour && !name.Contains('.') ? LookupPath.Undecided : LookupPath.Refused;
+    }
+
+    /// <summary>Docker reports a neighbour a moment after its start, so an unknown short name waits for that.</summary>
+    private async Task<bool> IsNeighbourAsync(string name, LookupRules rules)
+    {
+        await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
+        bool mayBeNew = rules.GuardsEngine && !name.Contains('.') && !_table.Container.LocalNetworks.IsEmpty;
+        if (mayBeNew && !_table.HasLocal(name))
+        {
+            Task timeout = Task.Delay(settings.StartWait, stopping);
+            await WaitWhileAsync(table => !table.HasLocal(name), timeout).ConfigureAwait(false);
+        }
+
+        return _table.HasLocal(name);
+    }
+
+    /// <summary>Also has a refusal recorded. No list can have a name without a dot, which is a container's.</summary>
+    private async Task<bool> IsListedAsync(string name, LookupRules rules, bool isDiagnosis)
+    {
+        if (rules.Lists(name))
+        {
+            return true;
+        }
+
+        if (!name.Contains('.'))
+        {
+            return false;
+        }
+
+        bool countsRefusal = !isDiagnosis && !LookupRules.AllowsAnyName(rules.List) && !IsSearchAttempt(name);
+        return await AskObserverAsync(name, countsRefusal).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether a resolver library has appended a search domain to a name that it also asks for alone.</summary>
+    private bool IsSearchAttempt(string name) => ReadSearchDomains()
+        .Where(domain => name.EndsWith($".{domain}", StringComparison.Ordinal))
+        .Select(domain => name[..^(domain.Length + 1)])
+        .Any(asked => asked.Contains('.')
+            || _table.HasLocal(asked)
+            || _table.Find(new(asked, DnsType.A, DnsClass.Internet)).Kind != NameAnswerKind.Unknown);
+
+    private async Task<bool> AskObserverAsync(string name, bool countsRefusal) =>
+        FindObserver() is { } observer
+        && await observer.AskAsync(name, countsRefusal)
+            .WaitAsync(settings.ForwardTimeout, stopping)
+            .ConfigureAwait(false);
+
+    /// <summary>Docker's resolver would forward other types. The guard cannot read a TCP stream, so UDP is used.</summary>
+    private async Task<byte[]?> AskForNeighbourAsync(byte[] message, DnsQuestion question)
+    {
+        bool isReverse = ReverseName.Read(question.Name.Span) is not null;
+        if (isReverse ? question.Type != DnsType.Ptr : question.Type is not (DnsType.A or DnsType.Aaaa))
+        {
+            return Empty(message, NameAnswer.NoData);
+        }
+
+        await AdmitToEngine($"{question.Name}").WaitAsync(settings.UpstreamTimeout, stopping).ConfigureAwait(false);
+        return await AskEngineAsync(message, DnsTransport.Datagram).ConfigureAwait(false);
+    }
+
+    /// <summary>The query is the container's own traffic, so its link's rules send it to the exit.</summary>
+    private Task<byte[]?> AskThroughExitAsync(byte[] message, DnsTransport transport) =>
+        Chosen!.AskAsync(Chosen.ThroughExit(_table), message, transport, stopping);
+
+    /// <summary>
+    /// The container can forge whatever passes its namespace or its networks, so only an answer to the host opens
+    /// addresses. The host's servers must confirm the public addresses that a server on such a network gives.
+    /// </summary>
+    private async Task<(byte[]? Reply, bool Opens)> AskForListedAsync(byte[] message, DnsTransport transport)
+    {
+        ImmutableArray<IPAddress> servers = ChosenAddresses;
+        if (!servers.IsEmpty && Chosen!.AreBeyondReach(servers, _table))
+        {
+            return (await Chosen.AskFromHostAsync(servers, message, transport, stopping).ConfigureAwait(false), true);
+        }
+
+        byte[]? own = servers.IsEmpty
+            ? null
+            : await Chosen!.AskAsync(servers, message, transport, stopping).ConfigureAwait(false);
+        if (IsAnswer(own) && DnsLookup.Read(own)?.Addresses.Any(one => EgressRule.IsPublic(one, [])) != true)
+        {
+            return (own, false);
+        }
+
+        byte[]? confirmed = await upstreams!.AskAsync(message, transport, stopping).ConfigureAwait(false);
+        return IsAnswer(own) && DnsLookup.Read(confirmed) is null ? (own, false) : (confirmed, true);
+    }
+}
