@@ -33,6 +33,14 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
 
         foreach (IngressMember member in service.Members.Where(member => member.Host == view.Self))
         {
+            if (!member.ClosedOn.IsEmpty)
+            {
+                string container = member.Endpoint.Name;
+                string hosts = Printable.List([.. member.ClosedOn.Select(host => host.Name)]);
+                yield return IngressProblems.NotPublic.Raise(
+                    $"{container} {port}", (port, container, hosts, member.EntryForPublicHosts(view)));
+            }
+
             bool hasSecondHops = view.Edges.Where(member.AsksFor).Any(edge => edge.Hosts.Length > 1);
             if (hasSecondHops && !service.TakesSecondHops(member, view))
             {

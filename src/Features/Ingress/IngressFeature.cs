@@ -18,7 +18,7 @@ public static class IngressFeature
                 IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
                 IngressProblems.Overlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
                 IngressProblems.NoListener, IngressProblems.EdgesDiffer, IngressProblems.Crashing,
-                IngressTrace.PortFails,
+                IngressProblems.NotPublic, IngressTrace.PortFails,
             ]))
     {
         Service = mesh => new MeshIngress(mesh),

@@ -15,7 +15,7 @@ public static class IngressRows
     public static IEnumerable<IngressRow> Of(IngressStatus status, MeshView view, ImmutableArray<Problem> problems) => status.Ports.Select(port => new IngressRow(
         port.Service.Place,
         port.Service.Name,
-        [.. port.Service.Members.Select(member => Describe(member, view) + PlacesOf(member, port.Service))
+        [.. port.Service.Members.Select(member => Describe(member, view) + PlacesOf(member, port.Service, view))
             .Order(StringComparer.Ordinal)],
         ErrorOf(port, view, problems))
     {
@@ -72,10 +72,16 @@ public static class IngressRows
         && port.Service.Members.Any(member => view.Nodes.GetValueOrDefault(member.Host)?.Name == problem.Subject);
 
     /// <summary>Where the labels of a service differ, not every container answers at every place.</summary>
-    private static string PlacesOf(IngressMember member, IngressService service) =>
-        member.IsEverywhere || service.Members.All(other => other.Port.Hosts == member.Port.Hosts)
-            ? ""
-            : $" (only for {member.Port.Hosts})";
+    private static string PlacesOf(IngressMember member, IngressService service, MeshView view)
+    {
+        if (!member.ClosedOn.IsEmpty)
+        {
+            return $" (not on public hosts, unless its label is {member.EntryForPublicHosts(view)})";
+        }
+
+        bool isUniform = member.IsEverywhere || service.Members.All(other => other.Port.Hosts == member.Port.Hosts);
+        return isUniform ? "" : $" (only for {member.Port.Hosts})";
+    }
 
     private static string Describe(IngressMember member, MeshView view)
     {

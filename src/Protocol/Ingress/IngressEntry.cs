@@ -26,7 +26,7 @@ public sealed record IngressEntry(IPAddress? Peer, bool IsOfEdge, ValueArray<Ing
             select new IngressEntry(edge.PeerAddress, IsOfEdge: true, choose(service.MembersFor(edge, view)));
         IEnumerable<IngressEntry> named =
             from host in view.Nodes
-            where host.Key != view.Self && local.Any(member => !member.IsEverywhere && member.AsksFor(host.Value))
+            where host.Key != view.Self && local.Any(member => member.IsEverywhere != member.AsksFor(host.Value))
             let asking = local.Where(member => member.AsksFor(host.Value))
             select new IngressEntry(paths.AddressesOf(host.Key).Source, IsOfEdge: false, choose(asking));
         IngressEntry[] rest =

@@ -45,7 +45,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         return new(service.Protocol, service.Port, targets)
         {
             Further = service.Members[0].Port.Further,
-            Entries = service.Members.All(member => member.IsEverywhere)
+            Entries = service.Members.All(member => member is { IsEverywhere: true, ClosedOn.IsEmpty: true })
                 ? [new(Peer: null, IsOfEdge: false, targets)]
                 : [.. IngressEntry.AllOf(service, view, Among)],
         };

@@ -39,12 +39,17 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// </summary>
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
     internal static ImmutableArray<IngressService> AllOf(
-        IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants) => WithoutOverlaps(
+        IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants,
+        ImmutableSortedDictionary<NodeId, NodeRecord> publicHosts) => WithoutOverlaps(
     [
         .. from claimant in claimants
            where !claimant.Endpoint.HasExited
            from port in claimant.Endpoint.Record.Ingress
+           let isPrivate = port.Hosts is null && !publicHosts.ContainsKey(claimant.Endpoint.Owner)
            group new IngressMember(claimant.Network, claimant.Endpoint, port)
+           {
+               ClosedOn = isPrivate ? [.. publicHosts.Values] : [],
+           }
                by (port.Port, port.Protocol, port.Further) into asked
            orderby asked.Key
            select Of(asked.Key.Protocol, asked.Key.Port, [.. asked.OrderBy(member => member.Port.Since).ThenBy(member => member.Endpoint.Id)]),
@@ -118,8 +123,22 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
 
     public bool IsHealthy => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
 
-    /// <summary>Its label names no place, so the port opens on every host, and on no edge.</summary>
+    /// <summary>Its label names no place: the port opens on all hosts but <see cref="ClosedOn"/>, on no edge.</summary>
     public bool IsEverywhere => Port.Hosts is null;
+
+    /// <summary>
+    /// The hosts with a public address, if its own host has none and its label names no place. A server that joins
+    /// must not publish what was meant for the LAN (I19).
+    /// </summary>
+    public ValueArray<NodeRecord> ClosedOn { get; init; } = [];
+
+    /// <summary>The entry of a label that opens the port on its own host and on those public ones.</summary>
+    public string EntryForPublicHosts(MeshView view)
+    {
+        IEnumerable<NodeRecord?> hosts = ClosedOn.Prepend(view.Nodes.GetValueOrDefault(Host));
+        string names = string.Join('+', hosts.OfType<NodeRecord>().Select(host => host.Name));
+        return $"{Port.Ports.Numbers}:{Port.ContainerPorts}@{names}";
+    }
 
     /// <summary>Its names on its network.</summary>
     internal IEnumerable<(NetworkId Network, string Name)> Names => NameIndex.CalledBy(Endpoint).Select(name => (Network, NameComparer.Fold(name)));
@@ -127,8 +146,9 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
     internal string ServiceName =>
         Endpoint.Record.Aliases.FirstOrDefault(alias => alias != EndpointRecord.ShortId(Endpoint.Record.ContainerId)) ?? Endpoint.Name;
 
-    public bool AsksFor(NodeRecord? host) => Port.Hosts is not { } places
-        || (host is not null && places.Split('+').Any(name => IngressService.IsNamed(host, name)));
+    public bool AsksFor(NodeRecord? host) => Port.Hosts is { } places
+        ? host is not null && places.Split('+').Any(name => IngressService.IsNamed(host, name))
+        : !ClosedOn.Any(closed => closed == host);
 
     public bool AsksFor(EdgeRecord edge) => Port.Hosts?.Split('+').Contains(edge.Name) == true;
 

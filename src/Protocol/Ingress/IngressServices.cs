@@ -5,6 +5,8 @@ public sealed class IngressServices
 {
     private readonly SortedDictionary<(NetworkId Network, EndpointId), EndpointView> _claimants = [];
     private ImmutableSortedDictionary<NetworkId, NetworkView> _networks = ImmutableSortedDictionary<NetworkId, NetworkView>.Empty;
+    private ImmutableSortedDictionary<NodeId, NodeRecord> _public = ImmutableSortedDictionary<NodeId, NodeRecord>.Empty;
+    private MeshView? _hostsRead;
 
     /// <summary>The same array until one of them changes.</summary>
     public ImmutableArray<IngressService> All { get; private set; } = [];
@@ -27,9 +29,24 @@ public sealed class IngressServices
         }
 
         _networks = view.Networks;
+        hasChanged |= _claimants.Count > 0 && FollowPublicHosts(view);
         if (hasChanged)
         {
-            All = IngressService.AllOf(_claimants.Select(claimant => (claimant.Key.Network, claimant.Value)));
+            All = IngressService.AllOf(_claimants.Select(claimant => (claimant.Key.Network, claimant.Value)), _public);
         }
+    }
+
+    /// <returns>Whether they have changed.</returns>
+    private bool FollowPublicHosts(MeshView view)
+    {
+        if (_hostsRead is not null && HostPaths.AreSame(_hostsRead, view))
+        {
+            return false;
+        }
+
+        ImmutableSortedDictionary<NodeId, NodeRecord> former = _public;
+        _public = PublicHosts.Of(view);
+        _hostsRead = view;
+        return !former.SequenceEqual(_public);
     }
 }

@@ -52,7 +52,8 @@ public static class Ipv6Ingress
     /// <summary>Whether a container of this host answers IPv6 for each host that may forward to it.</summary>
     public static bool IsServedHere(IngressRoute route)
     {
-        IngressEntry[] ofHosts = [.. route.Entries.Where(entry => !entry.IsOfEdge)];
+        IngressEntry[] ofHosts =
+            [.. route.Entries.Where(entry => entry is { IsOfEdge: false, Targets.IsEmpty: false })];
         return ofHosts.Length > 0 && ofHosts.All(entry => entry.Ipv6Targets.Any(target => target.IsHere));
     }
 }

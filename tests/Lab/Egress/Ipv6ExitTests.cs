@@ -51,7 +51,8 @@ public sealed class Ipv6ExitTests : IAsyncLifetime
         LabHost home = _lab.Hosts[0];
         await GiveIpv4(_lab.Hosts[1]);
         _ = (await home.CreateNetwork("demo")).Output;
-        string[] options = ["--hostname", "web", "--network", "demo", "-l", "meshnet.ingress=8080:80"];
+        string label = $"meshnet.ingress=8080:80@{_lab.Hosts[1].Name}";
+        string[] options = ["--hostname", "web", "--network", "demo", "-l", label];
         _ = (await home.Docker(["run", "-d", .. options, "lab", "httpd", "-f", "-h", "/etc"])).Output;
 
         await Eventually.Prints(

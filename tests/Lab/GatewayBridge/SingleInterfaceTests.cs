@@ -17,7 +17,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
     public async Task One_interface_carries_everything_also_without_the_daemon()
     {
         await Create("solo", "-o", "encrypted");
-        string ports = $"meshnet.ingress={IngressFlows.Ports(8000)},8001:80";
+        string ports = Nat.IngressOnAllHosts($"{IngressFlows.Ports(8000)},8001:80");
         await Serve(Home, "blog", "--network", "solo", "-l", ports);
         await Serve(Edge, "wiki", "--network", "solo", "-p", "8002:80", "--add-host", "host.docker.internal:host-gateway");
         await Serve(Edge, "mail", "--network", "none", "-l", "meshnet.network=solo", "-l", "meshnet.publish=8003:80");
@@ -168,7 +168,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         Afterwards(() => Restart(isRelease: false));
         await Restart(isRelease: true);
         await Create("mixed");
-        await Serve(Home, "old", "--network", "mixed", "-l", "meshnet.ingress=8030:80");
+        await Serve(Home, "old", "--network", "mixed", "-l", Nat.IngressOnAllHosts("8030:80"));
         await Serve(Edge, "new", "--network", "mixed");
 
         await Nat.Fetches(Edge, "new", "old");

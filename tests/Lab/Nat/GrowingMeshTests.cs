@@ -197,7 +197,8 @@ public sealed class GrowingMeshTests
         await using NatLab nat = new(hosts, sites);
         await nat.Start();
         await nat.Serve(
-            hosts, "shop", "--network", NatLab.Network, "-l", "meshnet.service=shop", "-l", "meshnet.ingress=8000:80/tcp");
+            hosts, "shop", "--network", NatLab.Network, "-l", "meshnet.service=shop",
+            "-l", nat.IngressOnAllHosts("8000:80/tcp"));
         await nat.AllTalk();
         string lost = (await nat[1].Exec("sh", "-c", "meshnet key status | awk '$2 == \"docker-node1\" { print $1 }'")).Output;
         await nat.Run("stop", 1, LabHost.MeshNetDaemon);

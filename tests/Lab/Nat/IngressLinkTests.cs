@@ -258,7 +258,7 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
     private async Task<IngressFlows> Serve(string name, int port, string morePorts = "")
     {
         Afterwards(() => Nat[Home].Docker("rm", "-f", name));
-        string label = $"meshnet.ingress={IngressFlows.Ports(port)},{port + 1}:80{morePorts}";
+        string label = Nat.IngressOnAllHosts($"{IngressFlows.Ports(port)},{port + 1}:80") + morePorts;
         await Nat.Serve(Home, name, "--network", NatLab.Network, "--label", label);
         await Eventually.Prints($"{name} answers", () => Get(port + 1), page => page == name, NatLab.Timeout);
         return await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Home], name, port);

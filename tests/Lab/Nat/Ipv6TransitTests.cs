@@ -78,7 +78,7 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
     {
         await _prepare();
         Afterwards(() => Nat[Home].Docker("rm", "-f", "game"));
-        await Nat[Home].RunIdle("game", [.. Labelled, "--label", "meshnet.ingress=8002:9000/udp"]);
+        await Nat[Home].RunIdle("game", [.. Labelled, "--label", Nat.IngressOnAllHosts("8002:9000/udp")]);
         using Socket server = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("game"), AddressFamily.InterNetworkV6);
         using Socket client = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace, AddressFamily.InterNetworkV6);
         server.DualMode = true;
@@ -114,7 +114,7 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
     {
         await _prepare();
         Afterwards(() => Nat[Home].Docker("rm", "-f", "late"));
-        await Nat[Home].RunIdle("late", [.. Labelled, "--label", "meshnet.ingress=8012:9000/udp"]);
+        await Nat[Home].RunIdle("late", [.. Labelled, "--label", Nat.IngressOnAllHosts("8012:9000/udp")]);
         using Socket proxied = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("late"), AddressFamily.InterNetwork);
         using Socket forwarded = await NamespaceSocket.OpenUdp(await Nat[Home].NetworkNamespaceOf("late"), AddressFamily.InterNetworkV6);
         using Socket early = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace, AddressFamily.InterNetworkV6);
@@ -225,7 +225,8 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
         await Nat.CreateNetwork(Home, "routed", "--ipv6", "-o", "mode=routed", "--subnet", "10.81.0.0/24", "--subnet", "fd00:81::/64");
         Afterwards(() => Nat[Home].Exec("sh", "-ec", "docker rm -f printer; docker network rm routed"));
         _ = (await Nat[Home].Docker(
-            "run", "-d", "--name", "printer", "--network", "routed", "--ip", "10.81.0.9", "--label", "meshnet.ingress=8005:80", "lab", "sh", "-ec", ShowClient, "80")).Output;
+            "run", "-d", "--name", "printer", "--network", "routed", "--ip", "10.81.0.9",
+            "--label", Nat.IngressOnAllHosts("8005:80"), "lab", "sh", "-ec", ShowClient, "80")).Output;
         const string Page = "http://[fd00:81::9]/cgi-bin/client";
 
         await Eventually.Prints(
@@ -247,6 +248,8 @@ public sealed class Ipv6TransitTests(Ipv6TransitTests.Sites sites) : NatTest(sit
     {
         await _prepare();
         Afterwards(() => Nat[host].Docker("rm", "-f", name));
-        _ = (await Nat[host].Docker(["run", "-d", "--name", name, .. Labelled, "--label", $"meshnet.ingress={port}:80", "lab", "sh", "-ec", ShowClient, listen])).Output;
+        string[] options = [.. Labelled, "--label", Nat.IngressOnAllHosts($"{port}:80")];
+        _ = (await Nat[host].Docker(["run", "-d", "--name", name, .. options, "lab", "sh", "-ec", ShowClient, listen]))
+            .Output;
     }
 }

@@ -21,6 +21,13 @@ public sealed partial class NatLab(int hosts, params string[] options) : IAsyncD
 
     public LabHost this[int number] => Lab.Hosts[number - 1];
 
+    /// <summary>An ingress label that names every host, as a port of a home needs to open on the public ones.</summary>
+    public string IngressOnAllHosts(string ports)
+    {
+        string hosts = string.Join('+', Lab.Hosts.Select(host => host.Name));
+        return $"meshnet.ingress={string.Join(',', ports.Split(',').Select(port => $"{port}@{hosts}"))}";
+    }
+
     public async Task Start()
     {
         await Lab.InitializeAsync();

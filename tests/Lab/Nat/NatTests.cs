@@ -167,7 +167,7 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
     public async Task Nearest_and_ingress_use_a_replica_in_another_site_only_when_the_own_site_has_none()
     {
         string[] options =
-            ["--network", NatLab.Network, "-l", "meshnet.service=cache", "-l", "meshnet.ingress=8077:80"];
+            ["--network", NatLab.Network, "-l", "meshnet.service=cache", "-l", Nat.IngressOnAllHosts("8077:80")];
         await Nat.Serve(Mobile, "far", options);
         await AllReach("far");
         await Nat.Serve(Neighbour, "near", options);

@@ -14,7 +14,7 @@ public sealed class StartOrderTests
     {
         await using NatLab nat = new(3, "--crowded", "--site", "home=3");
         await nat.Start();
-        await nat.Serve(Home, "blog", "--network", NatLab.Network, "--label", "meshnet.ingress=8080:80");
+        await nat.Serve(Home, "blog", "--network", NatLab.Network, "--label", nat.IngressOnAllHosts("8080:80"));
         await AllWork(nat);
 
         foreach (string action in (string[])["stop", "start"])

@@ -69,7 +69,8 @@ public sealed class TransitTests(TransitTests.Sites sites) : NatTest(sites), ICl
         Afterwards(() => Restart(Edge, "ingress { addresses = [], ports = [] }"));
         await Restart(Edge, "ingress { addresses = [192.0.2.110], ports = [8002-8003] }");
         Afterwards(() => Nat[Home].Docker("rm", "-f", "site"));
-        await Nat.Serve(Home, "site", "--network", NatLab.Network, "--label", $"meshnet.ingress=8002:80@{Nat[Edge].Name}, 8004:80, 8003:80@nowhere");
+        string label = $"{Nat.IngressOnAllHosts("8004:80")}, 8002:80@{Nat[Edge].Name}, 8003:80@nowhere";
+        await Nat.Serve(Home, "site", "--network", NatLab.Network, "--label", label);
 
         await Eventually.Prints("the named host answers", () => Get("192.0.2.110:8002"), page => page == "site", NatLab.Timeout);
         await Eventually.Prints("a host without limits answers", () => Get($"{Nat[OtherEdge].Address}:8004"), page => page == "site", NatLab.Timeout);
@@ -134,7 +135,7 @@ public sealed class TransitTests(TransitTests.Sites sites) : NatTest(sites), ICl
     private async Task Run(int host, string name, string ports)
     {
         Afterwards(() => Nat[host].Docker("rm", "-f", name));
-        await Nat[host].RunIdle(name, "--network", NatLab.Network, "--label", $"meshnet.ingress={ports}");
+        await Nat[host].RunIdle(name, "--network", NatLab.Network, "--label", Nat.IngressOnAllHosts(ports));
     }
 
     private async Task Works(int host)

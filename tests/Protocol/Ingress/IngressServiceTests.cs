@@ -165,6 +165,35 @@ public sealed class IngressServiceTests
     }
 
     [Theory]
+    [InlineData("192.168.1.10", "192.168.1.11", "80", true)]
+    [InlineData("192.168.1.10", "192.0.2.10", "80", false)]
+    [InlineData("192.168.1.10", "2001:db8::1", "80", false)]
+    [InlineData("192.168.1.10", "192.0.2.10", "80@server", true)]
+    [InlineData("192.0.2.11", "192.0.2.10", "80", true)]
+    [InlineData("192.0.2.11", "192.168.1.10", "80", true)]
+    public void A_port_opens_on_a_public_host_only_if_the_label_names_it_or_the_containers_host_is_public_too(
+        string home, string server, string label, bool opens)
+    {
+        EndpointView member = Member(1, "web1", 1, "web");
+        MeshView view = View(member with { Record = member.Record with { Ingress = IngressLabel.Read(label).Ports } });
+        NodeRecord entry = new("server", IPAddress.Parse(server), 1500, "1");
+        view = view with
+        {
+            Nodes = view.Nodes.Clear().Add(member.Owner, new("home", IPAddress.Parse(home), 1500, "1")),
+        };
+        IngressServices services = new();
+        services.Follow(view);
+
+        view = view with { Nodes = view.Nodes.Add(Third, entry) };
+        services.Follow(view);
+
+        Assert.Equal(opens, IngressLimits.None.FindExclusion(services.All[0], entry) is null);
+        Dictionary<string, uint> places = new() { [member.Record.ContainerId] = 1 };
+        IngressRoute route = IngressRoute.Of(services.All[0], view, new HashSet<NodeId>(), places);
+        Assert.Equal(opens, !route.Entries[0].Targets.IsEmpty);
+    }
+
+    [Theory]
     [InlineData("80", true)]
     [InlineData("80/TCP @ other + Edge", true)]
     [InlineData("80@edge.example.org", true)]
