@@ -22,6 +22,7 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
     {
         (_engine, _kernel, _settings, _firewall) = (engine, kernel, settings, firewall);
         Receive<Found>(found => OnFound(found.Gateway, found.Pools));
+        Receive<AwaitEngineGateway>(Isolate);
         Receive<Changed>(_ => Find());
         Receive<Failed>(failed => Fail(failed.Object, failed.Reason));
     }
@@ -48,6 +49,13 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
             _isBusy = true;
             Find();
         }
+    }
+
+    /// <summary>At a boot, Docker starts containers before its API tells anything about the bridge.</summary>
+    private void Isolate(AwaitEngineGateway request)
+    {
+        Record(_kernel.IsolateEngineGateway());
+        Sender.Tell(request.Reply);
     }
 
     private void Find() => Await(FindAsync(), found => found, exception => new Failed(KernelObject.Engine, exception.Message));
@@ -108,9 +116,9 @@ internal sealed class EngineGatewayActor : Reconciler<EngineGateway>
 
     private IEnumerable<string> Flaws(EngineGateway gateway, GatewayPools pools)
     {
-        if (!gateway.IsolatesContainers)
+        if (gateway.LacksDefaultBinding)
         {
-            yield return "containers can reach each other through it (enable_icc is not false)";
+            yield return "it is older than dockerd's host_binding_ipv4, so a -p opens at all addresses";
         }
 
         if (!gateway.Masquerades)

@@ -13,7 +13,7 @@ public sealed class GatewayBridgeActor : MatchingActor
     private readonly IActorRef _docker;
     private readonly IActorRef _own;
     private readonly IActorRef _mesh;
-    private readonly List<(IActorRef Asker, object Reply)> _awaitingEngine = [];
+    private readonly List<(IActorRef Asker, AwaitEngineGateway Request)> _awaitingEngine = [];
     private bool _isEngineChanging;
     private bool _wasRemoved;
     private MeshView? _view;
@@ -105,11 +105,11 @@ public sealed class GatewayBridgeActor : MatchingActor
 
         if (_isEngineChanging)
         {
-            _awaitingEngine.Add((Sender, request.Reply));
+            _awaitingEngine.Add((Sender, request));
         }
         else
         {
-            Sender.Tell(request.Reply);
+            _docker.Forward(request);
         }
     }
 
@@ -118,7 +118,7 @@ public sealed class GatewayBridgeActor : MatchingActor
         _isEngineChanging = change.IsInProgress;
         if (!_isEngineChanging)
         {
-            _awaitingEngine.ForEach(waiting => waiting.Asker.Tell(waiting.Reply));
+            _awaitingEngine.ForEach(waiting => _docker.Tell(waiting.Request, waiting.Asker));
             _awaitingEngine.Clear();
         }
     }
@@ -133,8 +133,8 @@ public sealed record GetGatewayStatus;
 public sealed record GatewayStatus(Block? Subnet, ImmutableArray<GatewayLease> Leases);
 
 /// <summary>
-/// To the gateway bridge actor, which recreates a removed docker_gwbridge and replies once no change to it is in
-/// progress. Docker fails a container start that finds it half created.
+/// To the gateway bridge actor, which recreates a removed docker_gwbridge and replies once it is complete and
+/// isolated. Docker fails a container start that finds it half created.
 /// </summary>
 internal sealed record AwaitEngineGateway(object Reply)
 {

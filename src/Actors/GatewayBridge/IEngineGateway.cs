@@ -9,6 +9,9 @@ public interface IEngineGateway
     /// <param name="holdsStart">A container's start waits for the result. A starting dockerd answers only after that start, so its configuration may be read instead.</param>
     Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart);
 
+    /// <summary>Where a <c>-p</c> without an address opens on a new bridge; null for all addresses.</summary>
+    IPAddress? ReadDefaultBinding();
+
     /// <summary>Makes it: no traffic between its containers, masquerade to the outside.</summary>
     /// <param name="ipv6">Its IPv6 subnet; null: it carries only IPv4.</param>
     Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6);

@@ -32,4 +32,7 @@ public interface IGatewayKernel : IBlockingAdapter
 
     /// <summary>Isolates the containers on Docker's gateway bridge, lets hairpin NAT pass, and restores a missing masquerade rule.</summary>
     KernelResult ReconcileEngineGateway(EngineGateway gateway);
+
+    /// <summary>Isolates them by what the kernel knows of that bridge, once for each link of that name.</summary>
+    KernelResult IsolateEngineGateway();
 }

@@ -64,7 +64,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         base.PreStart();
         InheritedGateway state = _kernel.Read();
         _subnet = state.Subnet;
-        _leases.Restore(state.Leases);
+        _leases.Restore(state.Leases.Select(lease =>
+            lease.Kind is EndpointLease ? lease with { Ports = AtDefaultAddress(lease.Ports) } : lease));
         Self.Tell(Pass.Resync);
     }
 
@@ -118,6 +119,13 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private static object ReplyTo(string? refusal, object success) =>
         refusal is null ? success : new Refused(refusal, RefusalCode.StepFailed);
 
+    /// <summary>Docker applies its <c>host_binding_ipv4</c> only in its own bridge driver.</summary>
+    private ImmutableArray<PublishedPort> AtDefaultAddress(ImmutableArray<PublishedPort> ports)
+    {
+        IPAddress? usual = ports.Any(port => port.HostAddress is null) ? _engine.ReadDefaultBinding() : null;
+        return [.. ports.Select(port => port with { HostAddress = port.HostAddress ?? usual })];
+    }
+
     private bool HasEnded(GatewayLease lease) => lease.Kind switch
     {
         ProcessLease kind => _kernel.NamespaceOf(kind.ProcessId) != kind.Namespace,
@@ -163,7 +171,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
         // The ports of a container that ended while the daemon was down must be free for its successor.
         Drop(other => other.Kind is EndpointLease && other != lease && HasEnded(other));
-        LeaseRequest request = new(lease.Endpoint, lease.ContainerId, lease.Kind, ports.Ports);
+        LeaseRequest request = new(lease.Endpoint, lease.ContainerId, lease.Kind, AtDefaultAddress(ports.Ports));
         _leases.Withdraw(request);
         Sender.Tell(ReplyTo(Lease(request, lease.Endpoint), Acknowledged.Instance));
     }
@@ -223,7 +231,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             OnDue(Pass.Change);
         }
 
-        GatewayPorts.Settle(request.Ports, [.. _leases.All.Values], _kernel.PortError, out string refusal);
+        GatewayPorts.Settle(
+            AtDefaultAddress(request.Ports), [.. _leases.All.Values], _kernel.PortError, out string refusal);
         Sender.Tell(refusal.Length == 0 ? Acknowledged.Instance : new Refused(refusal, RefusalCode.StepFailed));
     }
 

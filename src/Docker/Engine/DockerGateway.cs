@@ -25,11 +25,12 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
     {
         if (await engine.InspectNetworkAsync(Name, CancellationToken.None).ConfigureAwait(false) is { } network)
         {
-            return From(network);
+            bool hasBinding = network.Options.ContainsKey(DockerdConfiguration.BindingOption);
+            return From(network) with { LacksDefaultBinding = !hasBinding && ReadDefaultBinding() is not null };
         }
 
         bool isUnsupportedByEngine = (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).IsPodman;
-        return isUnsupportedByEngine ? new(null, true, true, false, 0) { IsUnsupportedByEngine = true } : null;
+        return isUnsupportedByEngine ? new(null, true, false, 0) { IsUnsupportedByEngine = true } : null;
     }
 
     public async Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart)
@@ -45,6 +46,8 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
             return DockerdConfiguration.Find()?.AddressPools is { IsEmpty: false } configured ? configured : _lastPools;
         }
     }
+
+    public IPAddress? ReadDefaultBinding() => DockerdConfiguration.Find()?.DefaultBinding;
 
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6) => engine.CreateNetworkAsync(
         new NetworksCreateParameters
@@ -91,7 +94,6 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
 
     public static EngineGateway From(EngineNetwork network) => new(
         network.Subnets.Select(pool => Block.TryParse(pool, out Block subnet) ? subnet : (Block?)null).FirstOrDefault(subnet => subnet is not null),
-        IsolatesContainers: network.Options.TryGetValue(IsolationOption, out string? icc) && DockerdConfiguration.IsFalse(icc),
         Masquerades: !network.Options.TryGetValue(MasqueradeOption, out string? masquerade) || !DockerdConfiguration.IsFalse(masquerade),
         IsOurs: network.Labels.ContainsKey(OwnerLabel),
         network.Attachments.Length)

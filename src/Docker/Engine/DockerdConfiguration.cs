@@ -8,10 +8,26 @@ public sealed class DockerdConfiguration(string[] arguments, string configuratio
 {
     public const string PidFile = "/var/run/docker.pid";
     public const string ConfigFile = "/etc/docker/daemon.json";
+    public const string BindingOption = DriverOption.BridgePrefix + "host_binding_ipv4";
 
     /// <summary>The IPv4 entries of <c>default-address-pools</c>. The flag's name is in the singular.</summary>
     public ImmutableArray<AddressPool> AddressPools =>
         [.. ValuesOf(arguments, "--default-address-pool").Concat(Configured("default-address-pools")).Select(ReadPool).OfType<AddressPool>()];
+
+    /// <summary>The <c>host_binding_ipv4</c> of new bridges; null if their ports open at all addresses.</summary>
+    public IPAddress? DefaultBinding
+    {
+        get
+        {
+            const string Flag = $"bridge={BindingOption}=";
+            IEnumerable<string> given = ValuesOf(arguments, "--default-network-opt")
+                .Where(option => option.StartsWith(Flag, StringComparison.Ordinal))
+                .Select(option => option[Flag.Length..])
+                .Concat(Configured("default-network-opts", "bridge", BindingOption));
+            IPAddress? address = AddressText.Address(given.LastOrDefault("").Trim('"'));
+            return IPAddress.Any.Equals(address) ? null : address;
+        }
+    }
 
     /// <returns>Null if no dockerd runs under that pid file.</returns>
     public static DockerdConfiguration? Find() => ArgumentsOf(PidFile).Length > 1 ? Read(PidFile, ConfigFile) : null;
@@ -54,7 +70,8 @@ public sealed class DockerdConfiguration(string[] arguments, string configuratio
             : null)
         .OfType<string>();
 
-    private string[] Configured(string option)
+    /// <param name="inner">The keys that lead to a value in nested objects.</param>
+    private string[] Configured(string option, params string[] inner)
     {
         if (!configuration.Contains($"\"{option}\"", StringComparison.Ordinal))
         {
@@ -64,8 +81,17 @@ public sealed class DockerdConfiguration(string[] arguments, string configuratio
         try
         {
             using JsonDocument document = JsonDocument.Parse(configuration);
-            return !document.RootElement.TryGetProperty(option, out JsonElement value) ? []
-                : value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(AsFlagValue)]
+            JsonElement value = document.RootElement;
+            foreach (string key in inner.Prepend(option))
+            {
+                if (!value.TryGetProperty(key, out value))
+                {
+                    return [];
+                }
+            }
+
+            return value.ValueKind == JsonValueKind.Array
+                ? [.. value.EnumerateArray().Select(AsFlagValue)]
                 : [value.GetRawText()];
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)

@@ -112,6 +112,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
     public KernelResult ReconcileEngineGateway(EngineGateway gateway) => _engineRules.Ensure(gateway);
 
+    public KernelResult IsolateEngineGateway() => _engineRules.IsolateNewBridge();
+
     /// <summary>Writes the leases first, so that after a crash the next daemon knows about everything that was created.</summary>
     private KernelResult Converge(GatewayPlan plan, bool isIncremental)
     {

@@ -126,7 +126,7 @@ public sealed class HostPorts : IDisposable
     private static IEnumerable<(PortSocket, IngressRoute)> SocketsOf(GatewayLease lease) =>
         from port in lease.Ports.Where(one => one.Protocol != "sctp").Take(PublishedMax)
         let address = port.HostAddress ?? (lease.Kind is EndpointLease ? null : IPAddress.Any)
-        let target = new IngressTarget(Ipv4.ToAddress(lease.Address), port.ContainerPort, Members: 1, IsHere: false)
+        let target = new IngressTarget(Ipv4.ToAddress(lease.Address), port.ContainerPort, Members: 1, IsHere: true)
         select (
             new PortSocket(PortUse.Published, port.OnHost, address, port.HostPort),
             new IngressRoute(port.Protocol, port.HostPort, [target]));

@@ -5,8 +5,9 @@ using MeshNet.Linux.Nftables;
 namespace MeshNet.Linux.GatewayBridge;
 
 /// <summary>
-/// Our rules for docker_gwbridge. They isolate its containers even if Docker writes no rules or has lost them, since eth1 would otherwise bypass networks and
-/// policies. They also let hairpin NAT pass, which Docker's isolation drops when it runs without its userland proxy.
+/// Our rules for docker_gwbridge. They isolate its containers whatever its enable_icc says, and if Docker has lost its
+/// rules, since eth1 would otherwise bypass networks and policies. They also let hairpin NAT pass, which Docker's
+/// isolation drops when it runs without its userland proxy.
 /// </summary>
 public sealed class EngineGatewayRules(GatewayHost host)
 {
@@ -16,6 +17,8 @@ public sealed class EngineGatewayRules(GatewayHost host)
     private const string BridgeTable = $"bridge {Name}";
     private const string Veth = "veth";
     private const string Hairpin = $"-i {Bridge} -o {Bridge} -m conntrack --ctstate DNAT -j ACCEPT";
+
+    private int? _isolatedIndex;
 
     /// <param name="family">"ip" or "ip6".</param>
     public static string Body(string family, string subnet) => $$"""
@@ -42,8 +45,13 @@ public sealed class EngineGatewayRules(GatewayHost host)
 
     public KernelResult Ensure(EngineGateway gateway)
     {
-        // The operator has made a bridge without isolation, which is reported as a problem.
-        KernelResult result = gateway.IsolatesContainers ? Isolate(gateway) : Remove();
+        KernelResult result = Isolate(gateway);
+        result.TryEdit(KernelObject.Rules, Name, () => EnsureHairpin(AddressFamily.InterNetwork));
+        if (gateway.Ipv6 is not null)
+        {
+            result.TryEdit(KernelObject.Rules, Name, () => EnsureHairpin(AddressFamily.InterNetworkV6));
+        }
+
         result.Try(KernelObject.Rules, Bridge, () =>
         {
             // Docker writes this rule when the network is created or dockerd starts, and never checks it again.
@@ -56,24 +64,42 @@ public sealed class EngineGatewayRules(GatewayHost host)
         return result;
     }
 
-    private KernelResult Remove()
+    /// <summary>Takes the subnets from the bridge's link, if that has been created since the last call.</summary>
+    public KernelResult IsolateNewBridge()
     {
         KernelResult result = new();
-        result.TryEdit(KernelObject.Rules, BridgeTable, Table("bridge", "").Delete);
-        result.TryEdit(KernelObject.Rules, $"ip {Name}", Table("ip", "").Delete);
-        result.TryEdit(KernelObject.Rules, Name, new ForwardRules(host, Name).Delete);
-        RemoveIpv6(result);
+        result.Try(KernelObject.Rules, BridgeTable, () =>
+        {
+            int? index = host.Netlink.Links.Find(Bridge)?.Index;
+            if (index != _isolatedIndex && ReadSubnets(index) is { Subnet: not null } gateway)
+            {
+                result.Faults.AddRange(Isolate(gateway).Faults);
+                _isolatedIndex = result.Succeeded ? index : null;
+            }
+        });
         return result;
+    }
+
+    private EngineGateway ReadSubnets(int? index)
+    {
+        ILookup<bool, IPNetwork> byIsIpv4 = host.Netlink.Addresses.List()
+            .Where(one => one.LinkIndex == index && !one.Address.IsIPv6LinkLocal)
+            .Select(one => new SubnetAddress(one.Address, one.PrefixLength).Subnet)
+            .ToLookup(subnet => subnet.BaseAddress.AddressFamily == AddressFamily.InterNetwork);
+        Block? ipv4 = byIsIpv4[true].Select(subnet => (Block?)Block.Of(subnet)).FirstOrDefault();
+        IPNetwork? other = byIsIpv4[false].Cast<IPNetwork?>().FirstOrDefault();
+        bool hasIpv6 = Ipv6Subnet.TryParse($"{other}", out Ipv6Subnet ipv6);
+        return new(ipv4, Masquerades: false, IsOurs: false, Containers: 0) { Ipv6 = hasIpv6 ? ipv6 : null };
     }
 
     private KernelResult Isolate(EngineGateway gateway)
     {
         KernelResult result = new();
         result.TryEdit(KernelObject.Rules, BridgeTable, () => IsolatePorts(gateway));
-        EnsureFamily("ip", AddressFamily.InterNetwork, $"{gateway.Subnet}", result);
+        EnsureFamily("ip", $"{gateway.Subnet}", result);
         if (gateway.Ipv6 is { } ipv6)
         {
-            EnsureFamily("ip6", AddressFamily.InterNetworkV6, $"{ipv6}", result);
+            EnsureFamily("ip6", $"{ipv6}", result);
         }
         else
         {
@@ -86,7 +112,12 @@ public sealed class EngineGatewayRules(GatewayHost host)
     /// <summary>A port is isolated by its name from the next resync on, and by the addresses in its packets from the start.</summary>
     private string? IsolatePorts(EngineGateway gateway)
     {
-        string[] addresses = [$"ip daddr {gateway.Subnet}", .. gateway.Ipv6 is { } ipv6 ? [$"ip6 daddr {ipv6}"] : Array.Empty<string>()];
+        string[] addresses = [$"ip daddr {gateway.Subnet}", $"ip saddr {gateway.Subnet}"];
+        if (gateway.Ipv6 is { } ipv6)
+        {
+            addresses = [.. addresses, $"ip6 daddr {ipv6}", $"ip6 saddr {ipv6}"];
+        }
+
         NftablesTable table = Table("bridge", HairpinRules.Isolation(addresses.Select(to => $"iifname \"{Veth}*\" oifname \"{Veth}*\" {to}")));
         string? edit = table.Ensure();
 
@@ -98,11 +129,11 @@ public sealed class EngineGatewayRules(GatewayHost host)
         return edit;
     }
 
-    private void EnsureFamily(string word, AddressFamily family, string subnet, KernelResult result)
-    {
+    private void EnsureFamily(string word, string subnet, KernelResult result) =>
         result.TryEdit(KernelObject.Rules, $"{word} {Name}", () => Table(word, Body(word, subnet)).Ensure());
-        result.TryEdit(KernelObject.Rules, Name, () => UsedByDocker(family).Any() ? new ForwardRules(host, Name, family).Ensure([Hairpin]) : null);
-    }
+
+    private string? EnsureHairpin(AddressFamily family) =>
+        UsedByDocker(family).Any() ? new ForwardRules(host, Name, family).Ensure([Hairpin]) : null;
 
     /// <summary>Only if their table exists: a host without IPv6 may not have ip6tables.</summary>
     private void RemoveIpv6(KernelResult result) => result.Try(KernelObject.Rules, $"ip6 {Name}", () =>

@@ -3,6 +3,8 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Plans;
+using MeshNet.Linux.Routes;
+using MeshNet.Linux.Transit;
 
 namespace MeshNet.Linux.GatewayBridge;
 
@@ -42,7 +44,12 @@ public sealed class GatewayDevices(GatewayHost host)
             Links = [bridge],
             Sysctls = plan.Ipv6 is null ? [InterfaceIpv6.Off(bridge.Name)] : InterfaceIpv6.OnWithLoopback(bridge.Name),
         });
-        return Links.Get(bridge.Name).Index;
+        int index = Links.Get(bridge.Name).Index;
+
+        // The proxy of a published port sends from this address for public clients. The route ends with the bridge.
+        Route source = TransitRoutes.To(TransitAddresses.V4.Gateway, index) with { IsLocal = true };
+        PlanDiffer.Apply(host.Netlink, result, new() { Routes = [source] });
+        return index;
     }
 
     private void CreateBridge(GatewayPlan plan)

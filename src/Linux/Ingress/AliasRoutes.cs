@@ -65,7 +65,7 @@ public sealed class AliasRoutes(RoutingNetlink host)
 
     private static IPAddress AddressOf(Route route) => route.Destination.BaseAddress;
 
-    private static bool IsAlias(Route route) => route is { IsOurs: true, LinkIndex: > Loopback }
+    private static bool IsAlias(Route route) => route is { IsOurs: true, IsLocal: false, LinkIndex: > Loopback }
         && TransitAddresses.For(AddressOf(route)).Containers.Contains(AddressOf(route));
 
     private void Remove(Route route)

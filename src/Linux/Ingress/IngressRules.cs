@@ -45,6 +45,11 @@ public static class IngressRules
             ip daddr 127.0.0.0/8 accept
             {{Entry(addresses, "ip")}}
         }
+        # With userland-proxy off, Docker would give the proxy's public clients the bridge's private address.
+        chain proxy_source {
+            type nat hook postrouting priority {{HookPriority.KeepSource}}; policy accept;
+            ip saddr {{TransitAddresses.V4.Gateway}} snat to {{TransitAddresses.V4.Gateway}}
+        }
         # A host without a transit link replies through this one only if it sees this one's address.
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;

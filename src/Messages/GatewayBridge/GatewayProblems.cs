@@ -8,7 +8,7 @@ public static class GatewayProblems
         "docker_gwbridge: {flaws}: when no container uses it, remove it and meshnet recreates it",
         Remedy.Fix("docker network rm docker_gwbridge"))
     {
-        Help = "Docker's gateway bridge overlaps a network, differs from the settings, or lacks isolation or NAT.",
+        Help = "Docker's gateway bridge overlaps a network, differs from the settings, or lacks NAT.",
     };
 
     public static readonly ProblemType<(string container, string reason)> ConnectFailed = new(

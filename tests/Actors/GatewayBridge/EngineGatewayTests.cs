@@ -49,7 +49,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     {
         _engine.Pools.Add(new(Cidr("10.200.0.0/16"), 24));
         _kernel.HostRoutes.Add(Cidr("10.200.0.0/24"));
-        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, true, isOurs, containers);
+        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, isOurs, containers);
 
         Publish(Mesh);
         Advance(Settings.ReconcileInterval * 3);
@@ -119,7 +119,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void Dockers_gateway_bridge_is_left_alone_when_it_is_right()
     {
-        _engine.Gateway = new(Cidr("172.25.0.0/16"), true, true, IsOurs: false, Containers: 3);
+        _engine.Gateway = new(Cidr("172.25.0.0/16"), true, IsOurs: false, Containers: 3);
 
         Publish(Mesh);
         Advance(Settings.ReconcileInterval * 3);
@@ -171,7 +171,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void One_of_ours_that_a_new_network_overlaps_is_made_anew_while_nothing_uses_it()
     {
-        _engine.Gateway = new(Cidr("10.0.0.0/16"), true, true, IsOurs: true, Containers: 0);
+        _engine.Gateway = new(Cidr("10.0.0.0/16"), true, IsOurs: true, Containers: 0);
 
         Publish(Mesh);
         RunUntilIdle();
@@ -182,7 +182,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void One_in_use_that_overlaps_is_reported_with_what_to_do()
     {
-        _engine.Gateway = new(Cidr("10.0.0.0/16"), false, true, IsOurs: true, Containers: 1);
+        _engine.Gateway = new(Cidr("10.0.0.0/16"), true, IsOurs: true, Containers: 1) { LacksDefaultBinding = true };
 
         Publish(Mesh);
         RunUntilIdle();
@@ -191,7 +191,7 @@ public sealed class EngineGatewayTests : ActorTestKit
         Assert.Empty(_engine.Created);
         Assert.Equal(GatewayProblems.Misconfigured, problem.Type);
         Assert.Contains("its subnet 10.0.0.0/16 overlaps 10.0.0.0/24 of network demo", problem.ToString(), StringComparison.Ordinal);
-        Assert.Contains("containers can reach each other", problem.ToString(), StringComparison.Ordinal);
+        Assert.Contains("a -p opens at all addresses", problem.ToString(), StringComparison.Ordinal);
         Assert.Contains("docker network rm docker_gwbridge", problem.ToString(), StringComparison.Ordinal);
     }
 
@@ -222,7 +222,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void One_of_ours_with_another_subnet_than_the_operator_s_is_made_anew_while_nothing_uses_it()
     {
-        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, true, IsOurs: true, Containers: 0);
+        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, IsOurs: true, Containers: 0);
 
         StartWith(Settings with { EngineSubnet = Cidr("192.168.77.0/24") });
 
@@ -233,7 +233,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     public void One_of_ours_gets_the_operator_s_ipv6_subnet_as_soon_as_nothing_uses_it()
     {
         Ipv6Subnet? wish = Ipv6Subnet.TryParse("fd00:9::/64", out Ipv6Subnet subnet) ? subnet : null;
-        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, true, IsOurs: true, Containers: 0);
+        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, IsOurs: true, Containers: 0);
 
         StartWith(Settings with { EngineIpv6Subnet = wish });
 
@@ -250,7 +250,7 @@ public sealed class EngineGatewayTests : ActorTestKit
     [Fact]
     public void One_in_use_with_another_subnet_than_the_operator_s_is_reported_with_what_to_do()
     {
-        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, true, IsOurs: true, Containers: 2);
+        _engine.Gateway = new(Cidr("172.18.0.0/16"), true, IsOurs: true, Containers: 2);
 
         StartWith(Settings with { EngineSubnet = Cidr("192.168.77.0/24") });
 

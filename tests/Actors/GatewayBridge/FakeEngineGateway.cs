@@ -30,10 +30,14 @@ internal sealed class FakeEngineGateway : IEngineGateway
         ? Task.FromException<ImmutableArray<AddressPool>>(new InvalidOperationException("no daemon answers on /run/docker.sock"))
         : Task.FromResult(Pools.ToImmutableArray());
 
+    public IPAddress? DefaultBinding { get; set; }
+
+    public IPAddress? ReadDefaultBinding() => DefaultBinding;
+
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6)
     {
         Created.Add(subnet);
-        Gateway = new(subnet, IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
+        Gateway = new(subnet, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
         return Work;
     }
 

@@ -62,6 +62,8 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
         return new();
     }
 
+    public KernelResult IsolateEngineGateway() => new();
+
     public KernelResult ReconcileEngineGateway(EngineGateway gateway)
     {
         ImmutableArray<string> drift = [.. EngineDrift];

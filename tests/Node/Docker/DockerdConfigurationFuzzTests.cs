@@ -35,6 +35,22 @@ public sealed class DockerdConfigurationFuzzTests
     public void The_IPv4_address_pools_are_read_from_flags_and_from_the_file(string command, string file, string pools) =>
         Assert.Equal(pools, string.Join(", ", new DockerdConfiguration(command.Split(' '), file).AddressPools.Select(pool => $"{pool.Base} {pool.Size}")));
 
+    [Theory]
+    [InlineData("dockerd", Sound, "")]
+    [InlineData("dockerd", """{"default-network-opts":{"bridge":{"OPTION":"127.0.0.1"}}}""", "127.0.0.1")]
+    [InlineData("dockerd", """{"default-network-opts":{"bridge":{"OPTION":"0.0.0.0"}}}""", "")]
+    [InlineData("dockerd", """{"default-network-opts":{"overlay":{"OPTION":"127.0.0.1"},"bridge":7}}""", "")]
+    [InlineData("dockerd --default-network-opt bridge=OPTION=10.0.0.1", "", "10.0.0.1")]
+    public void The_default_address_of_ports_is_that_of_new_bridges(string command, string file, string address)
+    {
+        DockerdConfiguration configuration = new(WithOption(command).Split(' '), WithOption(file));
+
+        Assert.Equal(address, $"{configuration.DefaultBinding}");
+
+        static string WithOption(string text) =>
+            text.Replace("OPTION", DockerdConfiguration.BindingOption, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_damaged_file_gives_only_address_pools_that_contain_their_subnets()
     {

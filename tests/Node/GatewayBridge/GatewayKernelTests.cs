@@ -201,7 +201,8 @@ public sealed class GatewayKernelTests
     public void The_masquerade_of_dockers_own_gateway_bridge_is_put_back_where_docker_uses_iptables()
     {
         using GatewayWorld world = new();
-        EngineGateway gateway = new(Block.Of(IPNetwork.Parse("172.18.0.0/16")), IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0);
+        EngineGateway gateway = new(
+            Block.Of(IPNetwork.Parse("172.18.0.0/16")), Masquerades: true, IsOurs: true, Containers: 0);
         Assert.Empty(world.Kernel.ReconcileEngineGateway(gateway).Faults);
         Assert.DoesNotContain("docker_gwbridge", world.Host.Execute("iptables-save"), StringComparison.Ordinal);
 
@@ -232,7 +233,8 @@ public sealed class GatewayKernelTests
         (TestNamespace server, TestNamespace client, IPEndPoint eth1) = (world.Containers[0].Inside, world.Containers[1].Inside, IPEndPoint.Parse("172.18.0.2:80"));
         Meet(server, Any(80), client, eth1);
 
-        Assert.Empty(world.Kernel.ReconcileEngineGateway(new(Block.Of(IPNetwork.Parse("172.18.0.0/16")), true, true, true, 0)).Faults);
+        Block subnet = Block.Of(IPNetwork.Parse("172.18.0.0/16"));
+        Assert.Empty(world.Kernel.ReconcileEngineGateway(new(subnet, true, true, 0)).Faults);
 
         Assert.True(AreApart(server, Any(80), client, eth1));
         client.Execute("ip", "route", "add", "172.18.0.2", "via", "172.18.0.1");

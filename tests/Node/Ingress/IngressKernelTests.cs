@@ -416,7 +416,9 @@ public sealed class IngressKernelTests : IDisposable
         Assert.Empty(next.Reconcile([both]).Edits);
         Assert.Equal(2, next.Apply([]).Edits.Count);
         Assert.DoesNotContain("ingress", _world.Host.Execute("nft", "list", "ruleset"), StringComparison.Ordinal);
-        Assert.Equal("", _world.Host.Execute("sh", "-c", "ip r s table all proto 109; ip neigh show nud permanent"));
+        Assert.Equal(
+            "local 252.0.0.1 dev mn_gwbridge table local scope host",
+            _world.Host.Execute("sh", "-c", "ip r s table all proto 109; ip neigh show nud permanent").Trim());
         Assert.Empty(next.Reconcile([]).Edits);
     }
 

@@ -27,13 +27,17 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public KernelResult ReconcileEngineGateway(EngineGateway gateway) => new();
 
+    public KernelResult IsolateEngineGateway() => new();
+
+    public IPAddress? ReadDefaultBinding() => null;
+
     public Task<EngineGateway?> FindAsync() => Task.FromResult(_gateway);
 
     public Task<ImmutableArray<AddressPool>> ListPoolsAsync(bool holdsStart) => Task.FromResult(ImmutableArray<AddressPool>.Empty);
 
     public Task CreateAsync(Block subnet, uint gateway, Ipv6Subnet? ipv6)
     {
-        _gateway = new(subnet, IsolatesContainers: true, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
+        _gateway = new(subnet, Masquerades: true, IsOurs: true, Containers: 0) { Ipv6 = ipv6 };
         return Task.CompletedTask;
     }
 
