@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
@@ -15,6 +16,7 @@ internal sealed class BootLabels(IDurableStore store)
     [
         EgressList.Label, WatchLabel.Name, ComposeNames.ProjectLabel, ComposeNames.ServiceLabel,
         EngineNames.ServiceLabel, EngineNames.VipLabel, EngineNames.AllowLabel,
+        EffectiveLabels.Inherited + EgressList.Label, EffectiveLabels.Inherited + EngineNames.AllowLabel,
     ];
 
     private readonly ContainerRows<ImmutableSortedDictionary<string, string>> _rows =
@@ -26,19 +28,20 @@ internal sealed class BootLabels(IDurableStore store)
 
     public ImmutableSortedDictionary<string, string>? Of(string id) => _rows.ById.GetValueOrDefault(id);
 
-    /// <summary>A container's labels never change.</summary>
     /// <param name="hasNetworkList">That list applies only once it is known that no label replaces it.</param>
     public void Add(string id, ImmutableSortedDictionary<string, string> labels, bool hasNetworkList = false)
     {
-        bool isNeeded = hasNetworkList || labels.ContainsKey(EgressList.Label) || labels.ContainsKey(WatchLabel.Name);
-
-        // The rows of version 0.5.0 lack the policy.
-        bool isMissing = labels.ContainsKey(EngineNames.AllowLabel)
-            ? Of(id)?.ContainsKey(EngineNames.AllowLabel) != true
-            : isNeeded && !_rows.ById.ContainsKey(id);
-        if (isMissing && id.Length > 0)
+        bool isNeeded = hasNetworkList || labels.ContainsKey(EgressList.Label) || labels.ContainsKey(WatchLabel.Name)
+            || labels.ContainsKey(EngineNames.AllowLabel) || _rows.ById.ContainsKey(id);
+        if (!isNeeded || id.Length == 0)
         {
-            _rows.Put(id, labels.RemoveRange(labels.Keys.Except(s_kept)));
+            return;
+        }
+
+        ImmutableSortedDictionary<string, string> kept = labels.RemoveRange(labels.Keys.Except(s_kept));
+        if (Of(id)?.SequenceEqual(kept) != true)
+        {
+            _rows.Put(id, kept);
         }
     }
 

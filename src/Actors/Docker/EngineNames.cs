@@ -31,13 +31,16 @@ public static class EngineNames
     public const string VipLabel = "meshnet.vip";
 
     /// <summary>The label for a container's allow rules, on all of its networks: see <see cref="Protocol.Policy.AllowLabel"/>.</summary>
-    public const string AllowLabel = "meshnet.allow";
+    public const string AllowLabel = Protocol.Policy.AllowLabel.Name;
 
     /// <summary>The label for ports that every host forwards to a container: see <see cref="Protocol.Ingress.IngressLabel"/>.</summary>
     public const string IngressLabel = "meshnet.ingress";
 
     /// <summary>The label that says that a Compose service is meant to have its own data on each host.</summary>
     public const string SeparateDataLabel = "meshnet.separate-data";
+
+    /// <summary>The label that makes the labels of a container's image count as the container's own.</summary>
+    public const string TrustImageLabel = "meshnet.trust-image";
 
     /// <summary>The label that asks for a MAC address.</summary>
     public const string MacLabel = "meshnet.mac";

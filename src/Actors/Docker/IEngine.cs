@@ -31,10 +31,6 @@ public interface IEngine
     /// <summary>Null when there is no such container. Waits for the container's lock, that is for the end of a start in progress.</summary>
     Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>Null when there is no such image.</summary>
-    Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
-        string id, CancellationToken cancellationToken);
-
     /// <summary>Starts a container; one that runs already is left as it is.</summary>
     Task StartContainerAsync(string id, CancellationToken cancellationToken);
 
@@ -72,6 +68,9 @@ public sealed record EngineDescription(string Version, string RootDirectory)
 
     /// <inheritdoc cref="IEngineGateway.ListPoolsAsync"/>
     public ImmutableArray<AddressPool> AddressPools { get; init; } = [];
+
+    /// <inheritdoc cref="IEngineGateway.ReadDefaultBinding"/>
+    public IPAddress? DefaultBinding { get; init; }
 
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
@@ -70,11 +71,14 @@ public sealed record LocalContainer(
     /// <summary>Its outbound traffic needs rules from the first packet on.</summary>
     public bool NeedsRules => MayHaveList || IsWatched;
 
-    /// <summary>Without a label, a connection must be on the list of every network that has one.</summary>
-    public EgressList Egress => Labels?.Egress ?? NetworkLists.Select(one => one.List)
-        .Distinct()
-        .DefaultIfEmpty(EgressList.None)
-        .Aggregate((both, next) => both.Intersect(next));
+    /// <summary>Without its own label, a connection must be on the lists of its image and all its networks.</summary>
+    public EgressList Egress => Labels is { Egress: { } own, IsEgressInherited: false }
+        ? own
+        : NetworkLists.Select(one => one.List)
+            .Concat(Labels?.Egress is { } inherited ? [inherited] : [])
+            .Distinct()
+            .DefaultIfEmpty(EgressList.None)
+            .Aggregate((both, next) => both.Intersect(next));
 
     public ConnectionOwner AsOwner => new(Name, Service, string.Join(',', Networks.Select(one => one.Name)), IsWatched)
     {
@@ -88,13 +92,25 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Pro
 {
     public string? Allow { get; init; }
 
-    public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels) => new(
-        labels.TryGetValue(EgressList.Label, out string? text) ? EgressList.Parse(text) : null,
-        WatchLabel.Read(labels) == true,
-        labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""))
+    /// <summary>The list is the image's, so it narrows those of the networks instead of replacing them.</summary>
+    public bool IsEgressInherited { get; init; }
+
+    public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels)
     {
-        Allow = labels.GetValueOrDefault(EngineNames.AllowLabel),
-    };
+        bool isInherited = EffectiveLabels.IsInherited(labels, EgressList.Label);
+        EgressList? list = labels.TryGetValue(EgressList.Label, out string? text) ? EgressList.Parse(text) : null;
+        if (isInherited && list is not null)
+        {
+            // An exit host leads to places that the container could not reach without the label.
+            list = list with { Rules = [.. list.Rules.Where(rule => rule.Exits.Length == 0)] };
+        }
+
+        return new(list, WatchLabel.Read(labels) == true, labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""))
+        {
+            Allow = labels.GetValueOrDefault(EngineNames.AllowLabel),
+            IsEgressInherited = isInherited,
+        };
+    }
 }
 
 /// <summary>Reads containers' network namespaces.</summary>

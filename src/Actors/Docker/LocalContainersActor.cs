@@ -1,9 +1,9 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol.Egress;
-using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker;
 
@@ -321,8 +321,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         if (endpoint is { IsClosed: true, ContainerId.Length: > 0 })
         {
             endpoint.IsClosed = false;
-            string? label = _stored.Of(endpoint.ContainerId)?.GetValueOrDefault(EngineNames.AllowLabel);
-            RestrictEndpoint policy = new(endpoint.Id, label is null ? null : AllowLabel.Read(label).Rules);
+            RestrictEndpoint policy = new(
+                endpoint.Id,
+                _stored.Of(endpoint.ContainerId) is { } labels
+                    ? EffectiveLabels.PolicyOf(labels, endpoint.Network)
+                    : null);
             _mesh.Tell(policy, ActorRefs.NoSender);
         }
     }

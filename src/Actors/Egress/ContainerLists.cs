@@ -21,7 +21,12 @@ public static class ContainerLists
             networks,
             container.Endpoints,
             list,
-            label is null ? $"the option egress of network {networks}" : $"its label {EgressList.Label}",
+            container.Labels switch
+            {
+                null or { Egress: null } => $"the option egress of network {networks}",
+                { IsEgressInherited: true } => $"what applies of its image's label {EgressList.Label}",
+                _ => $"its label {EgressList.Label}",
+            },
             container.Labels is null ? null : [.. throughExit ?? [], .. list.Rules.SelectMany(exits.RoutesOf), .. local],
             container.Links?.Links ?? [])
         {

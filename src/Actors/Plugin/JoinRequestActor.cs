@@ -2,6 +2,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -56,6 +57,7 @@ internal sealed class JoinRequestActor(
         new JoinEndpoint(join.Endpoint, _container.Name, _container.Id)
         {
             IsNameGenerated = _container.IsNameGenerated,
+            Allow = _container.Allow,
         },
         Announce,
         otherwise);
@@ -239,6 +241,9 @@ internal sealed class JoinRequestActor(
         {
             IsNameGenerated = EndpointNames.IsGenerated(attachment.ContainerName, container?.Labels ?? ImmutableSortedDictionary<string, string>.Empty),
             Labels = container?.Labels,
+            Allow = container is null
+                ? null
+                : EffectiveLabels.PolicyOf(container.Labels, NetworkPolicy.IsClosed(network.Options, network.Labels)),
             Unpublished = network.Internal && await CannotPublishAsync(id) ? network.Name : null,
         };
     }
@@ -263,6 +268,8 @@ internal sealed class JoinRequestActor(
         public ImmutableSortedDictionary<string, string>? Labels { get; init; }
 
         public bool IsNameGenerated { get; init; }
+
+        public ImmutableArray<AllowRule>? Allow { get; init; }
 
         /// <summary>The container's only network, if that is internal and so cannot publish its ports.</summary>
         public string? Unpublished { get; init; }

@@ -76,7 +76,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     private static bool HasPolicy((NetworkView Network, EndpointView Endpoint) own) =>
         own.Endpoint.Record.Allow is { } rules
             ? !rules.Contains(AllowRule.Everything)
-            : !own.Network.Record.DriverOptions.Icc;
+            : NetworkPolicy.IsClosed(own.Network.Record.Options, own.Network.Record.Labels);
 
     private ConnectionRecord? Decode(KeyValuePair<byte[], byte[]> row)
     {

@@ -9,7 +9,8 @@ using Version = System.Version;
 namespace MeshNet.Docker.Engine;
 
 /// <summary>Adapts the local Docker API to the actors' types, and its failures to <see cref="EngineException"/>.</summary>
-public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IEngine
+/// <param name="images">With it, containers have their <see cref="EffectiveLabels"/>; without, Docker's.</param>
+public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, ImageLabels? images = null) : IEngine
 {
     private const long NanosecondsPerTick = 100;
     private const long NanosecondsPerSecond = 1_000_000_000;
@@ -28,10 +29,17 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
     });
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) => Call(async () =>
-        EngineRecords.From(NotNull(await engine.System.GetSystemInfoAsync(cancellationToken))));
+        EngineRecords.From(NotNull(await engine.System.GetSystemInfoAsync(cancellationToken))) with
+        {
+            DefaultBinding = DockerdConfiguration.Find()?.DefaultBinding,
+        });
 
-    public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
-        ListAsync(null, cancellationToken);
+    public async Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)
+    {
+        ImmutableArray<EngineContainer> all = await ListAsync(null, cancellationToken);
+        images?.KeepOnly(all.Select(container => container.Id));
+        return all;
+    }
 
     public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
         (await ListAsync(Filter("id", id), cancellationToken)).FirstOrDefault(row => row.Id == id);
@@ -40,14 +48,16 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         (await ListAsync(Filter("name", $"^/{name}$"), cancellationToken)).FirstOrDefault(row => row.Name == name);
 
     public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
-        Find(async () => EngineRecords.From(NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken))));
-
-    public Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
-        string id, CancellationToken cancellationToken) => Find(async () =>
-    {
-        ImageInspectResponse image = NotNull(await engine.Images.InspectImageAsync(Segment(id), cancellationToken));
-        return EngineRecords.Sorted(image.Config?.Labels);
-    });
+        Find(async () =>
+        {
+            EngineContainerDetails details =
+                EngineRecords.From(
+                    NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)));
+            return details with
+            {
+                Labels = await LabelsOfAsync(details.Id, details.ImageId, details.Labels, cancellationToken),
+            };
+        });
 
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
@@ -159,6 +169,10 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
         foreach (ContainerListResponse row in EngineRecords.Present(await engine.Containers.ListContainersAsync(all, cancellationToken)))
         {
             EngineContainer container = EngineRecords.From(row);
+            container = container with
+            {
+                Labels = await LabelsOfAsync(container.Id, row.ImageID ?? "", container.Labels, cancellationToken),
+            };
             containers.Add(row.HostConfig is null && container.Labels.Keys.Any(LabelNames.IsForJoining)
                 ? container with { NetworkMode = await NetworkModeAsync(container.Id, cancellationToken) }
                 : container);
@@ -166,6 +180,35 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock) : IE
 
         return containers.ToImmutable();
     });
+
+    private Task<ImmutableSortedDictionary<string, string>> LabelsOfAsync(
+        string id,
+        string image,
+        ImmutableSortedDictionary<string, string> labels,
+        CancellationToken cancellationToken) =>
+        images?.OfAsync(id, image, labels, () => ReadImageLabelsAsync(image, cancellationToken))
+        ?? Task.FromResult(labels);
+
+    private async Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
+        string id, CancellationToken cancellationToken)
+    {
+        // Podman can run a container from a directory, without an image.
+        if (id.Length == 0)
+        {
+            return EngineRecords.Sorted(null);
+        }
+
+        try
+        {
+            ImageInspectResponse image = NotNull(await engine.Images.InspectImageAsync(id, cancellationToken));
+            return EngineRecords.Sorted(image.Config?.Labels);
+        }
+        catch (DockerApiException)
+        {
+            // The image is removed or damaged. Status says so for its containers, and the others can still be listed.
+            return null;
+        }
+    }
 
     /// <summary>Podman omits the network mode from its container list.</summary>
     private async Task<string> NetworkModeAsync(string id, CancellationToken cancellationToken)

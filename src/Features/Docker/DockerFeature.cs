@@ -27,8 +27,8 @@ public static class DockerFeature
             "Labels",
             [
                 LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
-                LabelProblems.OpenToAll, LabelProblems.FromImage, LabelProblems.RanEarly, LabelProblems.StartsUnwatched,
-                LabelProblems.ImageUnread,
+                LabelProblems.PortOfSender, LabelProblems.FromImage, LabelProblems.RanEarly,
+                LabelProblems.StartsUnwatched,
             ]),
         new ProblemFeature(
             "Containers",

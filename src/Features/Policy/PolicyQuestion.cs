@@ -76,6 +76,8 @@ public static class PolicyQuestion
 
     private static string Refusal(NetworkView network, EndpointView called, string name) => called.Record.Allow switch
     {
+        null when network.Record.DriverOptions.Icc =>
+            $"network {network.Record.Name} has a policy's label, which closes it, and {name} has none of its own",
         null => $"network {network.Record.Name} has icc=false, and {name} has no label {EngineNames.AllowLabel}",
         { IsEmpty: true } => $"the label {EngineNames.AllowLabel} of {name} allows nothing",
         { } rules => $"the label {EngineNames.AllowLabel} of {name} allows only {string.Join(", ", rules)}",

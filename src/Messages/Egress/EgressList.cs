@@ -23,6 +23,8 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
     /// <summary>Why the text is invalid. The list then allows nothing: the bad entry may name an exit host.</summary>
     public string? Error { get; private init; }
 
+    public static EgressList Invalid(string error) => None with { Error = error };
+
     public static EgressList Parse(string text)
     {
         string[] entries = text.Trim().Trim('"', '\'').ToLowerInvariant()
@@ -33,14 +35,14 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
             if (ParseEntry(entry) is not { } some)
             {
                 string fault = entry == "none" ? "is invalid beside others" : "is invalid";
-                return None with { Error = $"the entry '{Printable.Shorten(Printable.Of(entry))}' {fault}" };
+                return Invalid($"the entry '{Printable.Shorten(Printable.Of(entry))}' {fault}");
             }
 
             rules.AddRange(some);
         }
 
         return rules.Count > RulesMax
-            ? None with { Error = $"it has {rules.Count} rules, and the limit is {RulesMax}" }
+            ? Invalid($"it has {rules.Count} rules, and the limit is {RulesMax}")
             : new([.. rules.Distinct().OrderBy(Breadth)]);
     }
 
@@ -51,7 +53,7 @@ public sealed record EgressList(ValueArray<EgressRule> Rules)
         EgressRule? wrong = list.Rules.FirstOrDefault(
             rule => rule.Exits.Length > 0 || rule.Name is not null || IsIpv6(rule.Subnet));
         return wrong is not null
-            ? None with { Error = $"'{wrong}' is not possible: an exit host serves only IPv4 addresses, and has no @" }
+            ? Invalid($"'{wrong}' is not possible: an exit host serves only IPv4 addresses, and has no @")
             : list;
     }
 

@@ -39,6 +39,9 @@ public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string Conta
 {
     /// <summary>Docker or Compose generated the name, so a container on another host may have it too.</summary>
     public bool IsNameGenerated { get; init; }
+
+    /// <summary>The container's policy, which must hold before it runs; null if none is known.</summary>
+    public ImmutableArray<AllowRule>? Allow { get; init; }
 }
 
 /// <summary>

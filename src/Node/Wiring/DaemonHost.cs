@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Docker.DotNet;
 using MeshNet.Actors;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Events;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
@@ -56,9 +57,10 @@ public static class DaemonHost
         {
             using SqliteStore store = new(settings.StateDirectory);
             using DockerClient docker = EngineClient.Open(settings.DockerSocket, activation: new(settings.DockerSocket));
-            EngineAdapter engine = new(docker, TimeProvider.System);
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
+            ImageLabels images = new(store, failure => system.Log.Warning("{0}", failure));
+            EngineAdapter engine = new(docker, TimeProvider.System, images);
             if (Platform.Problem is { } unsupported)
             {
                 system.Log.Error("{0}", unsupported.Message);

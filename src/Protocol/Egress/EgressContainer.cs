@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Policy;
+
 namespace MeshNet.Protocol.Egress;
 
 /// <summary>A container of this host that has an egress list.</summary>
@@ -25,13 +27,24 @@ public sealed record EgressContainer(
     /// <inheritdoc cref="ExitHosts.LookupRoutesOf"/>
     public ImmutableArray<EgressRoute>? LookupRoutes { get; init; }
 
-    /// <returns>Null if the network has no list. One that this version cannot parse allows nothing.</returns>
+    /// <returns>Null if the network has no list. One that cannot be parsed, or is in a label, allows nothing.</returns>
     public static EgressList? ListOf(NetworkRecord network)
     {
         string? text = network.Options.GetValueOrDefault(DriverOption.Egress.Name)
             ?? network.Options.GetValueOrDefault(DriverOption.Egress.LongName);
-        bool isOurs = !network.HasUncheckedOptions && !network.Traits.HasFlag(NetworkTraits.IpamOnly);
-        return text is not null && isOurs ? EgressList.Parse(text) : null;
+        if (network.Traits.HasFlag(NetworkTraits.IpamOnly))
+        {
+            return null;
+        }
+
+        if (text is not null && !network.HasUncheckedOptions)
+        {
+            return EgressList.Parse(text);
+        }
+
+        return LabelSpelling.FindOnNetwork(network.Labels.Keys, EgressList.Label) is { } label
+            ? EgressList.Invalid($"network {network.Name} has the label {Printable.Of(label)}, not the option egress")
+            : null;
     }
 
     /// <returns>Null if the destination is not on the list.</returns>

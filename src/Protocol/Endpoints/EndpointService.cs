@@ -76,6 +76,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             && endpoint.Record.ContainerId.Length > 0)
         {
             // It took its name at CreateEndpoint.
+            if (asked.Allow is not null)
+            {
+                Publish(endpoint with { Record = endpoint.Record with { Allow = asked.Allow } });
+            }
+
             Confirm(request, endpoint);
         }
         else if (EndpointNames.ContainerRefusal(context, endpoint.Network, endpoint.Id, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) is { } refusal)
@@ -85,6 +90,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         else
         {
             EndpointRecord record = Named(endpoint, asked.Name, KindOf(endpoint.Network, asked.IsNameGenerated)) with { ContainerId = asked.ContainerId };
+            record = record with { Allow = asked.Allow ?? record.Allow };
             if (record.Aliases.IsEmpty && asked.ContainerId.Length > 0)
             {
                 // The short id is an alias of every container. The other aliases follow with DescribeEndpoint.

@@ -57,6 +57,9 @@ public static class Buckets
     /// <summary>A container's id → the labels that must apply before Docker answers after a boot.</summary>
     public const string BootLabels = "boot-labels";
 
+    /// <summary>An image's id → its labels, while a container uses it.</summary>
+    public const string ImageLabels = "image-labels";
+
     /// <summary>A container's id → its networks with their settings, which Docker 29 can lose.</summary>
     public const string ContainerNetworks = "container-networks";
 

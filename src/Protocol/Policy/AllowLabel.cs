@@ -4,11 +4,13 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Protocol.Policy;
 
 /// <summary>
-/// Parses the label <c>meshnet.allow</c>: comma-separated entries, each with a source and the ports that it may use. "from:web tcp/5432 udp/53, from:backup,
-/// udp/27000-27019". The name * matches any container of the network.
+/// Parses the label <c>meshnet.allow</c>: comma-separated entries, each with a source and the ports that it may use.
+/// "udp/27000-27019, from:web tcp/80,443, from:backup". The name * matches any container of the network.
 /// </summary>
 public static class AllowLabel
 {
+    public const string Name = "meshnet.allow";
+
     /// <limit of="Containers" beyond="the rest are ignored">Rules in <c>meshnet.allow</c></limit>
     public const int RulesMax = 64;
 
@@ -28,14 +30,24 @@ public static class AllowLabel
     {
         List<AllowRule> rules = [];
         string? problem = null;
-        foreach (string entry in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        bool followsSender = false;
+        foreach (string entry in EntriesOf(text))
         {
             // Folding the case of a name can change its length.
             if (Encoding.UTF8.GetByteCount(NameComparer.Fold(entry)) > EntryBytesMax)
             {
                 problem ??= $"has an entry of more than {EntryBytesMax} bytes, which allows nothing: use a shorter name";
             }
-            else if (TryRead(entry, out ImmutableArray<AllowRule> some))
+            else if (!TryRead(entry, out ImmutableArray<AllowRule> some))
+            {
+                problem ??= $"has the invalid entry '{entry}', which allows nothing: {AllowSpelling.Advise(entry)}";
+            }
+            else if (followsSender && !HasSender(entry))
+            {
+                problem ??= $"has the invalid entry '{entry}', which allows nothing, because it follows a sender: "
+                    + $"write 'from:NAME {entry}', or 'from:* {entry}' for everybody";
+            }
+            else
             {
                 rules.AddRange(some);
 
@@ -45,10 +57,8 @@ public static class AllowLabel
                     problem ??= $"has the entry '{entry}', which names no container: {AllowSpelling.Advise(entry)}";
                 }
             }
-            else
-            {
-                problem ??= $"has the invalid entry '{entry}', which allows nothing: {AllowSpelling.Advise(entry)}";
-            }
+
+            followsSender |= HasSender(entry);
         }
 
         if (rules.Count > RulesMax)
@@ -60,22 +70,51 @@ public static class AllowLabel
         return ([.. rules.Take(RulesMax)], problem);
     }
 
-    /// <summary>Finds the 443 of "from:web tcp/80,443", which looks like web's port but is open to everybody.</summary>
-    public static string? FindStrayPort(string text)
+    /// <summary>Finds the 443 of "from:web tcp/80, 443", which looks like an entry of its own, but is web's.</summary>
+    public static string? FindDetachedPort(string text)
     {
-        string[] entries = text.Split(',');
-        IEnumerable<string> strays =
-            from pair in entries.Zip(entries.Skip(1))
-            where Read(pair.First).Rules is [{ From.Length: > 0, Protocol.Length: > 0 }, ..]
-            where !pair.Second.Contains(From, StringComparison.OrdinalIgnoreCase) && !Read(pair.Second).Rules.IsEmpty
-            select pair.Second.Trim();
-        return strays.FirstOrDefault();
+        string[] parts = text.Split(',');
+        IEnumerable<string> detached =
+            from index in Enumerable.Range(1, Math.Min(parts.Length - 1, RulesMax))
+            where parts[index].StartsWith(' ') && StartsWithPort(parts[index])
+            where Read(string.Join(',', parts[..index])).Rules is [.., { From.Length: > 0, Protocol.Length: > 0 }]
+            select parts[index].Trim();
+        return detached.FirstOrDefault();
+    }
+
+    private static bool HasSender(string entry) => entry.StartsWith(From, StringComparison.OrdinalIgnoreCase);
+
+    private static string[] Words(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+
+    private static bool StartsWithPort(string text) =>
+        Words(text) is [string first, ..] && PortRange.ParseLabel(first) is not null;
+
+    /// <summary>As in an egress list, a comma goes on with a sender's ports and their protocol: "udp/53,123".</summary>
+    private static List<string> EntriesOf(string text)
+    {
+        List<List<string>> entries = [];
+        PortRange? last = null;
+        foreach (string part in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        {
+            if (last is { } before && StartsWithPort(part))
+            {
+                entries[^1].Add(Words(part)[0].Contains('/') ? part : $"{before.Protocol}/{part}");
+            }
+            else
+            {
+                entries.Add([part]);
+            }
+
+            last = HasSender(entries[^1][0]) ? PortRange.ParseLabel(Words(entries[^1][^1])[^1]) : null;
+        }
+
+        return entries.ConvertAll(parts => string.Join(' ', parts));
     }
 
     private static bool TryRead(string entry, out ImmutableArray<AllowRule> rules)
     {
-        string[] words = entry.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        bool hasName = words[0].StartsWith(From, StringComparison.OrdinalIgnoreCase);
+        string[] words = Words(entry);
+        bool hasName = HasSender(entry);
         string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.AnySource;
         PortRange?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(PortRange.ParseLabel)];
         string from = name == AllowRule.AnySource ? "" : name;

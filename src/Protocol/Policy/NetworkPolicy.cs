@@ -14,9 +14,14 @@ public sealed class NetworkPolicy
     /// <param name="names">An earlier index of the same network, to reuse.</param>
     public NetworkPolicy(NetworkView network, NameIndex? names = null)
     {
-        _icc = network.Record.DriverOptions.Icc;
+        _icc = !IsClosed(network.Record.Options, network.Record.Labels);
         _names = new(() => (names ?? NameIndex.ForPolicy).Next(network.Endpoints));
     }
+
+    /// <summary>Whether a network's containers accept nothing unless their rules allow it.</summary>
+    public static bool IsClosed(
+        ImmutableSortedDictionary<string, string> options, ImmutableSortedDictionary<string, string> labels) =>
+        !DriverOptions.Of(options).Icc || LabelSpelling.FindOnNetwork(labels.Keys, AllowLabel.Name) is not null;
 
     /// <summary>An endpoint's sorted allow entries; null if it allows everything.</summary>
     /// <param name="endpoint">Null where the replica does not have it yet.</param>

@@ -20,10 +20,10 @@ public static class PolicyProblems
         Help = "The kernel's counters cannot be read, or the state database cannot be written. Rules still apply.",
     };
 
-    public static readonly ProblemType<(string network, string label, string place)> LabelOnNetwork = new(
+    public static readonly ProblemType<(string network, string label, string effect)> LabelOnNetwork = new(
         "label-on-network",
         Severity.Warning,
-        "network {network} has the label {label}, which does nothing there: {place}",
+        "network {network} has the label {label}, which is not read there: {effect}",
         Remedy.Steps("create the network again without that label"));
 
     public static ImmutableArray<ProblemType> All => [DryRun, NotRecorded, LabelOnNetwork];

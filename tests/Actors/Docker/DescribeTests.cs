@@ -422,7 +422,9 @@ public sealed class DescribeTests : EngineTestKit
         Start(ForTraefik);
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
 
-        Assert.Equal(isOmitted ? ["traefik.z"] : ["traefik.a", "traefik.z"], Assert.Single(Questions<DescribeEndpoint>()).Labels.Decode().Keys);
+        Assert.Equal(
+            isOmitted ? ["traefik.enable"] : ["traefik.a", "traefik.z"],
+            Assert.Single(Questions<DescribeEndpoint>()).Labels.Decode().Keys);
         Assert.Equal(
             isOmitted ? ["the replicated labels of container web exceed 16384 bytes, so the mesh's Docker API lacks traefik.a"] : [],
             Reported().Select(problem => problem.Message.Split(':')[0]));

@@ -154,10 +154,6 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
         Answer($"inspect {id[0]}", () => Details.GetValueOrDefault(id));
 
-    public Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
-        string id, CancellationToken cancellationToken) =>
-        Task.FromResult<ImmutableSortedDictionary<string, string>?>(null);
-
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Answer($"start {id[0]}", () => true);
 

@@ -6,18 +6,17 @@ namespace MeshNet.Actors.Tests.Docker;
 public sealed class LabelChecksTests
 {
     [Theory]
-    [InlineData("meshnet_egress", "none", "did you mean the label meshnet.egress?")]
-    [InlineData("mesnet.allow", "80", "did you mean the label meshnet.allow?")]
-    [InlineData("com.meshnet.allow", "80", "did you mean the label meshnet.allow?")]
+    [InlineData("meshnet_ingress", "80", "did you mean the label meshnet.ingress?")]
     [InlineData("meshnet.watch", "ture", "neither true nor false")]
     [InlineData("meshnet.ingress", "8080:80 8443:80", "invalid entry")]
-    [InlineData("meshnet.allow", "from:web tcp/80,443", "opens 443 to everybody")]
+    [InlineData("meshnet.allow", "from:web tcp/80, 443", "opens 443 only to the sender before it")]
     public void A_label_that_misses_its_aim_is_a_problem(string key, string value, string text) =>
         Says(text, LabelChecks.Of(With(key, value), isOnMesh: true, null));
 
     [Theory]
     [InlineData("meshnet.allow", "tcp/80,443")]
     [InlineData("meshnet.allow", "from:web tcp/80, from:* 443")]
+    [InlineData("meshnet.allow", "from:web tcp/80,443")]
     [InlineData("traefik.enable", "true")]
     public void Others_are_none(string key, string value) =>
         Assert.Empty(LabelChecks.Of(With(key, value), isOnMesh: true, null));
@@ -33,7 +32,7 @@ public sealed class LabelChecksTests
         Says("stack of container vpn", LabelChecks.Of(With(key, "1"), isOnMesh: false, "vpn"));
         Says("network", LabelChecks.Of(With(key, "1"), isOnMesh: false, null));
         Says("environment variable", LabelChecks.Of(With("a", "") with { VariableNames = [key] }, true, null));
-        Says("nothing there", LabelChecks.OfNetwork(
+        Says("not read there", LabelChecks.OfNetwork(
             new("shop", 1, new(0, 24), 1, 1, 0, false, true, Labels: Mesh.Labels((key, "1")), Options: none)));
     }
 

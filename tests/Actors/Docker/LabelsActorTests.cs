@@ -198,7 +198,7 @@ public sealed class LabelsActorTests : LabelsTestKit
     }
 
     [Theory]
-    [InlineData("meshnet.alow", "label-ignored", "open to everyone")]
+    [InlineData("meshnet.wach", "label-ignored", "did you mean meshnet.watch")]
     [InlineData("meshnet.alias", "label-ignored", "does nothing without")]
     [InlineData("meshnet.netwrk", "label-invalid", "not attached")]
     public void Only_a_container_that_lacks_a_network_is_called_not_attached(string label, string code, string says)

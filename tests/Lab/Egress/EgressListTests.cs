@@ -44,7 +44,7 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Offer(Edge, "internet");
         await Serve(
             Office, "mail", "--network", NatLab.Network, "-l", $"meshnet.egress=internet@{Nat[Edge].Name}",
-            "-l", $"meshnet.ingress={IngressFlows.Ports(25)},8025:80");
+            "-l", Nat.IngressOnAllHosts($"{IngressFlows.Ports(25)},8025:80"));
         await Shows(Office, $"docker exec mail {Whoami}", Nat[Edge].Address);
         await Eventually.Prints(
             "ingress works", () => Nat.Lab.Outside("curl", "-m", "2", $"{Nat[Edge].Address}:8025"), _ => true);
@@ -265,28 +265,6 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         await Shows(Edge, "meshnet status || true", "container apart can bypass");
         await Restart(Edge, "driver.policy = enforce");
         await Shows(Edge, "meshnet status || true", "container apart can bypass");
-    }
-
-    [LongFact]
-    public async Task An_images_label_that_loosens_a_network_is_a_problem_and_the_operators_is_not()
-    {
-        const string Findings = "echo found $(meshnet status | grep -o 'container .* from its image' | sort).";
-        await Nat.CreateNetwork(Home, "strict", "-o", "egress=none", "-o", "icc=false");
-        Afterwards(() => Shell(Home, "docker rm -f base chosen inherited; docker rmi loose"));
-        await Shell(Home, """
-            docker create --name base lab sleep 1000
-            docker commit -c 'LABEL meshnet.egress=internet meshnet.allow=80 meshnet.ingress=8099' base loose
-            docker run -d --name chosen --network strict -l meshnet.egress=internet, -l meshnet.allow=81 \
-              -l meshnet.ingress=8099, loose
-            docker run -d --name inherited --network strict loose
-            """);
-
-        await Shows(Home, Findings, "found container inherited has the label meshnet.allow from its image "
-            + "container inherited has the label meshnet.egress from its image "
-            + "container inherited has the label meshnet.ingress from its image.");
-        await Shell(Home, $"docker exec chosen {Whoami}");
-        await Shell(Home, "docker network disconnect strict inherited");
-        await Shows(Home, Findings, "found .");
     }
 
     [LongFact]

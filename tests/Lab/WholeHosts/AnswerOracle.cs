@@ -19,7 +19,8 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
         {
             // The last release's rules, with their faults, hold until the new daemon's first pass. A flow that began
             // under them would keep its container.
-            Probe[] single = [.. all.Where(probe => !probe.IsFlow).Select(probe => probe with { Owners = null })];
+            Probe[] single =
+                [.. all.Where(probe => !probe.IsFlow).Select(probe => probe with { Owners = null, MayLag = true })];
             if (await Settle(single) is { Length: > 0 } lasting)
             {
                 return lasting;

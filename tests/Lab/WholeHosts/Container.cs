@@ -26,6 +26,9 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
 
     public string? Egress { get; init; }
 
+    /// <summary>Its image has labels for ports, a service and a network, which must open nothing.</summary>
+    public bool HasLooseImage { get; init; }
+
     public string Sidecar => $"{Name}-sidecar";
 
     public string[] Names => HasSidecar ? [Name, Sidecar] : [Name];
@@ -45,7 +48,9 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     {
         Network[] further = IsLabelled ? [] : Networks[1..];
         string verb = further.Length == 0 ? "run -d" : "create";
-        yield return Docker($"{verb} --name {Name} --restart {Restart} -v /data {Options()} who {Name} {Listeners()}");
+        string image = HasLooseImage ? "-l meshnet.trust-image=false loose" : "who";
+        yield return Docker(
+            $"{verb} --name {Name} --restart {Restart} -v /data {Options()} {image} {Name} {Listeners()}");
         foreach (Network network in further)
         {
             yield return Docker($"network connect {network.Name} {Name}");
@@ -109,6 +114,10 @@ internal sealed record Mapping(Port Port, int Target, int[]? Hosts = null)
 {
     public bool OpensOn(int host) => (Hosts ?? Topology.Members).Contains(host);
 
+    /// <summary>A label at home that names no host leaves out the rented one: docs/guides/services.md.</summary>
+    public bool OpensOn(int host, Container container) =>
+        OpensOn(host) && (Hosts is not null || Topology.IsAtHome(host) || !Topology.IsAtHome(container.Host));
+
     public override string ToString() => $"{Port.Number}:{Target}/{Port.Protocol}"
         + (Hosts is null ? "" : $"@{string.Join('+', Hosts.Select(Topology.NameOf))}");
 }
@@ -116,5 +125,11 @@ internal sealed record Mapping(Port Port, int Target, int[]? Hosts = null)
 /// <summary>One rule of <c>meshnet.allow</c>. A part that is null matches everything.</summary>
 internal sealed record AllowRule(string? Sender, Port? Port)
 {
-    public override string ToString() => Sender is null ? $"{Port}" : $"from:{Sender} {Port}".TrimEnd();
+    /// <summary>Nothing listens at port 79. The port after the comma must be the sender's too.</summary>
+    public override string ToString() => (Sender, Port) switch
+    {
+        (null, _) => $"{Port}",
+        (_, { } port) => $"from:{Sender} {port.Protocol}/79,{port.Number}",
+        _ => $"from:{Sender}",
+    };
 }

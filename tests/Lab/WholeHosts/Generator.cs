@@ -35,7 +35,11 @@ internal sealed class Generator
         }
 
         int[] upgraded = Chance(15) ? Pick<int[]>(Topology.Members, [Pick(Topology.Members)]) : [];
-        Plan plan = new([.. _containers], upgraded, []);
+
+        // The last release obeys an image's labels.
+        IEnumerable<Container> containers =
+            _containers.Select((one, index) => one with { HasLooseImage = upgraded.Length == 0 && index % 4 == 0 });
+        Plan plan = new([.. containers], upgraded, []);
         while (plan.Incidents.Length < IncidentCount)
         {
             plan = plan with { Incidents = [.. plan.Incidents, .. DrawIncident(plan.Steps()[^1].After)] };

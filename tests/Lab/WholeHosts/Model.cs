@@ -29,7 +29,7 @@ internal static class Model
     public static Owner[] Owners(IEnumerable<Container> containers, int host, Port port) =>
     [
         .. from container in containers
-           from mapping in container.Ingress.Where(mapping => mapping.OpensOn(host))
+           from mapping in container.Ingress.Where(mapping => mapping.OpensOn(host, container))
                .Concat(container.Host == host ? container.Published : [])
            where mapping.Port == port
            select new Owner(container, mapping),
@@ -153,7 +153,11 @@ internal static class Model
                 where server.Name == name || server.HasAlias(name, network)
                 select (server.Name, IsOpen: Accepts(server, network, client.Container!, port)))
                 .ToLookup(found => found.IsOpen, found => found.Name);
-            yield return new(client, name, port, [.. byIsOpen[true]]) { MayBeClosed = byIsOpen.Contains(false) };
+            yield return new(client, name, port, [.. byIsOpen[true]])
+            {
+                MayBeClosed = byIsOpen.Contains(false),
+                MayLag = true,
+            };
         }
     }
 

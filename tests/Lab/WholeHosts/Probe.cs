@@ -37,6 +37,9 @@ internal sealed record Probe(Client Client, string Target, Port Port, string[] S
     /// <summary>For a host's port: any other server's answer is a fault, even for a moment.</summary>
     public string[]? Owners { get; init; }
 
+    /// <summary>An answer where none is allowed may be out of date, as a name is until the news has spread.</summary>
+    public bool MayLag { get; init; }
+
     public string Question(string address) =>
         $"{Port.Protocol},{address},{Port.Number}{(IsFlow ? $",{Topology.PeerPort}" : "")}";
 
@@ -59,7 +62,7 @@ internal sealed record Probe(Client Client, string Target, Port Port, string[] S
         return new($"{Client} asks {Question(Target)}", $"expected {expected}, got {answer}", involved)
         {
             Probe = this,
-            IsFinal = !isClosed && Owners?.Contains(words[0]) == false,
+            IsFinal = !isClosed && (Owners?.Contains(words[0]) == false || (Servers.Length == 0 && !MayLag)),
         };
     }
 }

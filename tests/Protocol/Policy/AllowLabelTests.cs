@@ -25,7 +25,10 @@ public sealed class AllowLabelTests
     [InlineData("tcp/80, 443/tcp, 8080", "from:* tcp/80; from:* tcp/443; from:* tcp/8080")]
     [InlineData("from:* sctp/7", "from:* sctp/7")]
     [InlineData("from:*", "from:*")]
-    [InlineData("from:web udp/100-199 21-22, 5-9/UDP", "from:web udp/100-199; from:web tcp/21-22; from:* udp/5-9")]
+    [InlineData("from:web udp/100-199 21-22, 5-9/UDP", "from:web udp/100-199; from:web tcp/21-22; from:web udp/5-9")]
+    [InlineData("from:web tcp/80,443", "from:web tcp/80; from:web tcp/443")]
+    [InlineData("from:web udp/53,123, from:* 80", "from:web udp/53; from:web udp/123; from:* tcp/80")]
+    [InlineData("53/udp, 80, from:web", "from:* udp/53; from:* tcp/80; from:web")]
     public void Entries_say_who_may_come_and_to_which_port(string text, string rules)
     {
         (ImmutableArray<AllowRule> read, string? problem) = AllowLabel.Read(text);
@@ -34,6 +37,7 @@ public sealed class AllowLabelTests
 
     [Theory]
     [InlineData("web", "'web'")]
+    [InlineData("tcp/443", "'tcp/443'")]
     [InlineData("from:", "'from:'")]
     [InlineData("from:web tcp", "'from:web tcp'")]
     [InlineData("from:web tcp/0", "'from:web tcp/0'")]

@@ -31,10 +31,6 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         return await Answer(() => engine.Containers.TryGetValue(id, out Container? container) ? Details(container) : null);
     }
 
-    public Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
-        string id, CancellationToken cancellationToken) =>
-        Task.FromResult<ImmutableSortedDictionary<string, string>?>(null);
-
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         engine.IsUp && engine.Containers.TryGetValue(id, out Container? container) ? engine.StartAsync(container) : Task.CompletedTask;
 

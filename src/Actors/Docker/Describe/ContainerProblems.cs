@@ -24,7 +24,8 @@ public static class ContainerProblems
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "The largest labels are left out first. A proxy may route to the container wrongly or not at all; its networks are unaffected.",
+        Help = "A proxy that would lack one of the container's labels gets none of them, and does not route to it. "
+            + "The container's networks are unaffected.",
     };
 
     public static readonly ProblemType<(string container, string reason)> HostsFileUnwritable = new(

@@ -72,8 +72,6 @@ internal sealed class DescribeActor : WorkQueueActor
             StartSteps();
         });
         Receive<Inspected>(OnInspected);
-        Receive<ImageChecked>(done => _findings.PutFromImage(done.Id, _inventory.IsRunning(done.Id) ? done.Found : []));
-        Receive<Notice>(notice => Notify(notice.Problem));
         Receive<NotInspected>(OnNotInspected);
         Receive<NetworkInspected>(inspected => Array.ForEach(inspected.Found, _inventory.Learn));
         Receive<Acknowledged>(_ => { });
@@ -222,7 +220,7 @@ internal sealed class DescribeActor : WorkQueueActor
         {
             ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
             IEnumerable<EngineContainer> concerned = listing.Containers.Where(container => container.Running
-                && (container.Labels.Keys.Any(LabelNames.IsKnown) || container.Networks.Any(ours.Contains)));
+                && (EffectiveLabels.ConcernMesh(container.Labels) || container.Networks.Any(ours.Contains)));
             wanted.UnionWith(concerned.Select(container => container.Id));
         }
 
@@ -317,8 +315,6 @@ internal sealed class DescribeActor : WorkQueueActor
     {
         details = details with { Labels = ComposeJob.WithoutPorts(details.Labels) };
         ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
-        (ImmutableArray<AllowRule> Rules, string? Problem)? allow =
-            details.Labels.TryGetValue(EngineNames.AllowLabel, out string? label) ? AllowLabel.Read(label) : null;
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
         bool sharesStack = SharedStacks.Shares(details.NetworkMode);
@@ -331,11 +327,11 @@ internal sealed class DescribeActor : WorkQueueActor
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
         NetworkRecord[] networks = NetworksOf(details);
-        _findings.Put(details, labels, IsOnMesh(details), stackOwner);
-        CheckImage(details, networks);
+        _findings.Put(details, labels, networks, IsOnMesh(details), stackOwner);
         ContainerLabels marked = IsOnMesh(details) ? SplitData.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =
-            [.. EndpointDescription.Of(details, [.. ports.Take(ExposedPorts.RangesMax)], allow?.Rules, ingress?.Ports ?? [], marked, _view!)];
+            [.. EndpointDescription.Of(
+                details, [.. ports.Take(ExposedPorts.RangesMax)], ingress?.Ports ?? [], marked, _view!)];
         Array.ForEach(changes, _mesh.Mesh.Tell);
         foreach (EngineEndpoint linked in details.Endpoints.Where(endpoint => endpoint is { Links.IsEmpty: false, EndpointId.Length: > 0 }))
         {
@@ -364,33 +360,6 @@ internal sealed class DescribeActor : WorkQueueActor
                    || attached.Any(network.Endpoints.ContainsKey)
                select network.Record,
         ];
-    }
-
-    /// <summary>Docker merges an image's labels into the container's, so only the image shows whose they are.</summary>
-    private void CheckImage(EngineContainerDetails container, NetworkRecord[] networks)
-    {
-        string name = container.Name;
-        (string Label, string Network)[] loose =
-        [
-            .. from network in networks
-               from label in LabelChecks.Loosening(container.Labels, network)
-               select (label, network.Name),
-        ];
-        if (loose.Length == 0 || container.ImageId.Length == 0)
-        {
-            _findings.PutFromImage(container.Id, []);
-            return;
-        }
-
-        Await(
-            _engine.ReadImageLabelsAsync(container.ImageId, CancellationToken.None),
-            labels => new ImageChecked(container.Id,
-            [
-                .. from one in loose.DistinctBy(one => one.Label)
-                   where labels?.GetValueOrDefault(one.Label) == container.Labels[one.Label]
-                   select LabelProblems.FromImage.Raise($"{name} {one.Label}", (name, one.Label, one.Network)),
-            ]),
-            failure => new Notice(LabelProblems.ImageUnread.Raise(name, (name, failure.Message))));
     }
 
     private bool IsOnMesh(EngineContainerDetails container) =>
@@ -437,8 +406,6 @@ internal sealed class DescribeActor : WorkQueueActor
         _ => new SignalEvaluated(id, IsEnd: false));
 
     private sealed record Inspected(string Id, EngineContainerDetails? Details);
-
-    private sealed record ImageChecked(string Id, Problem[] Found);
 
     private sealed record NotInspected(string Id, string Reason);
 

@@ -10,13 +10,11 @@ public static class EndpointDescription
 {
     /// <summary>The descriptions that differ from what the view has.</summary>
     /// <param name="ports">The ports that the container exposes.</param>
-    /// <param name="allow">Its allow rules; null if it has no policy label.</param>
     /// <param name="ingress">Its ingress ports, which every host forwards to it.</param>
     /// <param name="labels">Its labels that are replicated.</param>
     public static IEnumerable<DescribeEndpoint> Of(
         EngineContainerDetails container,
         ImmutableArray<PortRange> ports,
-        ImmutableArray<AllowRule>? allow,
         ImmutableArray<IngressPort> ingress,
         ContainerLabels labels,
         MeshView view)
@@ -37,7 +35,7 @@ public static class EndpointDescription
             }
 
             DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), [.. endpoint.Aliases, .. services]);
-            described = described with { IsJob = ComposeJob.IsJobOn(container, endpoint) };
+            described = described with { IsJob = ComposeJob.IsJobOn(container, endpoint), Allow = PolicyOn(network) };
             if (!Agrees(view, network, described))
             {
                 yield return described;
@@ -54,6 +52,7 @@ public static class EndpointDescription
             described = described with { IsJob = ComposeJob.IsJob(container.Labels) };
             foreach (NetworkView network in view.Networks.Values.Where(network => network.Endpoints.ContainsKey(labelled)))
             {
+                described = described with { Allow = PolicyOn(network.Id) };
                 if (!Agrees(view, network.Id, described))
                 {
                     yield return described;
@@ -61,12 +60,14 @@ public static class EndpointDescription
             }
         }
 
+        ImmutableArray<AllowRule>? PolicyOn(NetworkId network) =>
+            EffectiveLabels.PolicyOf(container.Labels, view.Networks.GetValueOrDefault(network)?.Record);
+
         DescribeEndpoint Describe(EndpointId endpoint, ImmutableArray<string> aliases) =>
             new(endpoint, name, container.Id, TextLimits.Fitting(Names(container.Name, container.Id, aliases)), container.Health)
             {
                 IsNameGenerated = EndpointNames.IsGenerated(name, container.Labels),
                 Ports = ports,
-                Allow = allow,
                 Ingress = ingress,
                 Labels = labels,
             };

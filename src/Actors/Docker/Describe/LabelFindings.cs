@@ -12,21 +12,23 @@ internal sealed class LabelFindings(ProblemReporter problems)
     private readonly SortedDictionary<string, Problem[]> _open = new(StringComparer.Ordinal);
 
     /// <summary>Values may be secrets, so the problems name only keys.</summary>
-    public void Put(EngineContainerDetails container, LabelSelection labels, bool isOnMesh, string? stackOwner)
+    public void Put(
+        EngineContainerDetails container,
+        LabelSelection labels,
+        NetworkRecord[] networks,
+        bool isOnMesh,
+        string? stackOwner)
     {
         string name = container.Name;
         Problem?[] found =
         [
-            .. _open.GetValueOrDefault(container.Id, []).Where(IsFromImage),
             .. LabelChecks.Of(container, isOnMesh, stackOwner),
+            LabelChecks.FindIgnored(container, networks),
             labels.Omitted.IsEmpty ? null : ContainerProblems.LabelsOmitted.Raise(name, (container: name, limit: $"{LabelSelection.BytesMax}", labels: Summary(labels.Omitted))),
             labels.Secret.IsEmpty ? null : ContainerProblems.SecretReplicated.Raise(name, (container: name, labels: Summary(labels.Secret))),
         ];
         Set(container.Id, [.. found.OfType<Problem>()]);
     }
-
-    public void PutFromImage(string containerId, Problem[] found) =>
-        Set(containerId, [.. _open.GetValueOrDefault(containerId, []).Where(one => !IsFromImage(one)), .. found]);
 
     /// <summary>The containers that have a problem.</summary>
     public IEnumerable<string> Ids => _open.Keys;
@@ -46,8 +48,6 @@ internal sealed class LabelFindings(ProblemReporter problems)
     }
 
     private static string Summary(ImmutableArray<string> keys) => Printable.Of(keys[0]) + (keys.Length > 1 ? $" and {keys.Length - 1} more" : "");
-
-    private static bool IsFromImage(Problem problem) => problem.Type == LabelProblems.FromImage;
 
     private void Set(string containerId, Problem[] open)
     {

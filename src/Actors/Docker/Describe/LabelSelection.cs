@@ -1,4 +1,5 @@
 using System.Text;
+using MeshNet.Actors.Docker.Labels;
 
 namespace MeshNet.Actors.Docker.Describe;
 
@@ -7,15 +8,19 @@ namespace MeshNet.Actors.Docker.Describe;
 public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<string> Omitted)
 {
     /// <summary>UTF-8 bytes of all keys and values of one container.</summary>
-    /// <limit of="Docker API" beyond="the largest are left out, and its host reports a problem">Bytes in the keys and values of a container's replicated labels</limit>
+    /// <limit of="Docker API" beyond="a proxy gets none of the container's labels, and its host reports a problem">
+    /// Bytes in the keys and values of a container's replicated labels
+    /// </limit>
     public const int BytesMax = 16 * 1024;
+
+    private const string ComposePrefix = "com.docker.compose.";
 
     private static readonly LabelSelection s_none = new(default, []);
 
     /// <summary>The keys of replicated labels that seem to hold a credential.</summary>
     public ImmutableArray<string> Secret { get; init; } = [];
 
-    /// <summary>The largest are omitted first: the labels that disable a route or put authentication in front of it are short.</summary>
+    /// <summary>The largest are omitted first, each together with all other labels of its proxy.</summary>
     public static LabelSelection Of(ImmutableSortedDictionary<string, string> labels, ImmutableArray<string> prefixes)
     {
         labels = ComposeJob.ForProxies(labels);
@@ -32,11 +37,16 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
             room -= SizeOf(wanted[fitting]);
         }
 
-        return new(
-            ContainerLabels.Of(wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal)), [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)])
+        ImmutableSortedDictionary<string, string> kept =
+            wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        ImmutableArray<string> omitted = [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)];
+        IEnumerable<string> ofProxies = omitted.Where(key => !key.StartsWith(ComposePrefix, StringComparison.Ordinal));
+        foreach (string proxy in ofProxies.Select(ProxyLabels.ProxyOf).Distinct())
         {
-            Secret = [.. wanted.Take(fitting).Select(label => label.Key).Where(SecretLabels.LooksSecret)],
-        };
+            kept = ProxyLabels.Withhold(kept, proxy);
+        }
+
+        return new(ContainerLabels.Of(kept), omitted) { Secret = [.. kept.Keys.Where(SecretLabels.LooksSecret)] };
     }
 
     private static int SizeOf(KeyValuePair<string, string> label) => Encoding.UTF8.GetByteCount(label.Key) + Encoding.UTF8.GetByteCount(label.Value);

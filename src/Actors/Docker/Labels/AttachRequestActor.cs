@@ -101,7 +101,7 @@ internal sealed class AttachRequestActor(
     {
         IsNameGenerated = _container.IsNameGenerated,
         IsJob = ComposeJob.IsJob(Request.Labels),
-        Allow = Request.Allow,
+        Allow = EffectiveLabels.PolicyOf(Request.Labels, Named(Request.Networks[index])?.Record),
         // A proxy must not see the container before its labels and health are known.
         Health = LabelSelection.Of(Request.Labels, options.LabelPrefixes).Replicated.IsEmpty ? EndpointHealth.None : EndpointHealth.Joining,
     };
@@ -189,7 +189,8 @@ internal sealed class AttachRequestActor(
     /// <summary>Sets up one egress for all networks, on the first that is not internal. A port conflict loses the published ports but not egress.</summary>
     private void Connect(Action then)
     {
-        PublishedPorts published = PublishedPorts.Read([.. _container.IsBare ? _details?.Ports ?? [] : [], .. Request.Ports]);
+        PublishedPorts published = PublishedPorts.Read(
+            [.. _container.IsBare ? _details?.Ports ?? [] : [], .. Request.Ports], description.DefaultBinding);
         _problems.AddRange(published.Errors);
         if (_created.FirstOrDefault(created => !IsInternal(created.Network)) is not { } first)
         {

@@ -8,57 +8,79 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <summary>Finds the labels that do not do what their author must have meant.</summary>
 public static class LabelChecks
 {
-    /// <summary>A name gives a container that service's clients, and what allow rules grant the service.</summary>
-    private static readonly ImmutableArray<string> s_opening =
-    [
-        EngineNames.IngressLabel, EngineNames.ServiceLabel, EngineNames.NetworkLabel, EngineNames.PublishLabel,
-        EngineNames.AliasLabel, EngineNames.AliasesLabel,
-    ];
+    private static readonly string[] s_aboutAccess =
+        [EgressList.Label, EngineNames.AllowLabel, EngineNames.IngressLabel, WatchLabel.Name];
+
+    /// <summary>What it means for a container if one of these restrictions cannot be read.</summary>
+    private static readonly SortedDictionary<string, string> s_closings = new(StringComparer.Ordinal)
+    {
+        [EgressList.Label] = "the container can connect to nothing outside",
+        [EngineNames.AllowLabel] = "the container accepts no connections",
+    };
 
     /// <param name="stackOwner">The container whose network stack this one shares; null if it has its own.</param>
     public static IEnumerable<Problem> Of(EngineContainerDetails container, bool isOnMesh, string? stackOwner)
     {
-        IEnumerable<Problem> problems = Misplaced(container).Concat(Invalid(container.Name, container.Labels));
+        IEnumerable<Problem> problems =
+            [.. Misspelt(container), .. Misplaced(container), .. Invalid(container.Name, container.Labels)];
         return isOnMesh ? problems : problems.Concat(WithoutNetwork(container, stackOwner));
     }
 
     public static IEnumerable<Problem> OfNetwork(NetworkRecord network) =>
-        from key in network.Labels.Keys
-        let meant = key == DriverOption.Egress.Name ? EgressList.Label : LabelNames.FindMeant(key)
-        where IsAboutAccess(meant)
-        let place = meant == EgressList.Label
-            ? "use the option '-o egress=LIST', or driver_opts in Compose"
-            : $"give its containers the label {meant}"
-        select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, place));
+        from meant in s_aboutAccess
+        let key = s_closings.ContainsKey(meant)
+            ? LabelSpelling.FindOnNetwork(network.Labels.Keys, meant)
+            : network.Labels.Keys.FirstOrDefault(one => LabelNames.FindMeant(one) == meant)
+        where key is not null
+        let effect = meant switch
+        {
+            EgressList.Label => "without the option '-o egress=LIST', or driver_opts in Compose, its containers can "
+                + "connect to nothing outside",
+            EngineNames.AllowLabel => $"its containers accept only what their own label {meant} allows",
+            _ => $"give its containers the label {meant}",
+        }
+        select PolicyProblems.LabelOnNetwork.Raise($"{network.Name} {meant}", (network.Name, key, effect));
 
-    /// <summary>The labels that open what the network alone would not, or that change the exit host.</summary>
-    public static IEnumerable<string> Loosening(ImmutableSortedDictionary<string, string> labels, NetworkRecord network)
+    /// <summary>Names the labels from a container's image that would have opened something.</summary>
+    public static Problem? FindIgnored(EngineContainerDetails container, NetworkRecord[] networks)
     {
-        bool isAttachedByLabel = labels.ContainsKey(EngineNames.NetworkLabel);
-        foreach (string label in s_opening.Where(one => labels.GetValueOrDefault(one, "").Trim().Length > 0))
+        ImmutableSortedDictionary<string, string> labels = container.Labels;
+        string[] ignored =
+        [
+            .. from inherited in EffectiveLabels.Marked(labels, EffectiveLabels.Inherited)
+               where WouldOpen(inherited.Label, inherited.Value, networks)
+               select Printable.Shorten(Printable.Of(inherited.Label)),
+        ];
+        if (ignored.Length == 0 || labels.ContainsKey(EngineNames.TrustImageLabel))
         {
-            if (isAttachedByLabel || !LabelNames.IsForJoining(label))
-            {
-                yield return label;
-            }
+            return null;
         }
 
-        EgressList own = AccessLabels.Of(labels).Egress ?? EgressList.None;
-        bool hasExits = own.Rules.Any(rule => rule.Exits.Length > 0);
-        if (EgressContainer.ListOf(network) is { } limit ? !own.IsWithin(limit) : hasExits)
-        {
-            yield return EgressList.Label;
-        }
-
-        string allow = labels.GetValueOrDefault(EngineNames.AllowLabel, "");
-        if (!network.DriverOptions.Icc && !AllowLabel.Read(allow).Rules.IsEmpty)
-        {
-            yield return EngineNames.AllowLabel;
-        }
+        ProblemType<(string container, string labels)> type =
+            labels.ContainsKey(EffectiveLabels.ImageUnknown) ? LabelProblems.ImageRemoved : LabelProblems.FromImage;
+        return type.Raise(container.Name, (container.Name, Printable.List(ignored)));
     }
 
-    private static bool IsAboutAccess(string? label) =>
-        label is EgressList.Label or EngineNames.AllowLabel or EngineNames.IngressLabel or WatchLabel.Name;
+    private static bool WouldOpen(string label, string value, NetworkRecord[] networks) => label switch
+    {
+        EgressList.Label => networks.Any(network => IsWider(EgressList.Parse(value), EgressContainer.ListOf(network))),
+        EngineNames.AllowLabel => !AllowLabel.Read(value).Rules.IsEmpty
+            && networks.Any(network => NetworkPolicy.IsClosed(network.Options, network.Labels)),
+        WatchLabel.Name or EngineNames.SeparateDataLabel or EngineNames.TrustImageLabel => false,
+        EngineNames.NetworkLabel => true,
+        _ => networks.Length > 0 && (LabelNames.IsKnown(label) || !LabelNames.IsOurs(label)),
+    };
+
+    private static bool IsWider(EgressList list, EgressList? limit) =>
+        limit is null ? list.Rules.Any(rule => rule.Exits.Length > 0) : !list.IsWithin(limit);
+
+    private static bool IsAboutAccess(string? label) => s_aboutAccess.Contains(label);
+
+    private static IEnumerable<Problem> Misspelt(EngineContainerDetails container) =>
+        from wrong in EffectiveLabels.Marked(container.Labels, EffectiveLabels.Misspelt)
+        where s_closings.ContainsKey(wrong.Label)
+        let reason = $"the label {wrong.Value} is not known, so {s_closings[wrong.Label]}: did you mean {wrong.Label}?"
+        select Ignored(container.Name, wrong.Label, reason);
 
     private static Problem Ignored(string container, string key, string reason) =>
         LabelProblems.Ignored.Raise($"{container} {key}", (container, reason));
@@ -84,15 +106,16 @@ public static class LabelChecks
             (EngineNames.VipLabel, VirtualIpLabel.Read(labels).Error),
             (WatchLabel.Name, SwitchError(labels, WatchLabel.Name)),
             (EngineNames.SeparateDataLabel, SwitchError(labels, EngineNames.SeparateDataLabel)),
+            (EngineNames.TrustImageLabel, SwitchError(labels, EngineNames.TrustImageLabel)),
         ];
         foreach ((string label, string? reason) in errors.Where(one => one.Reason is not null))
         {
             yield return LabelProblems.EntryIgnored.Raise($"{name} {label}", (name, label, reason!));
         }
 
-        if (AllowLabel.FindStrayPort(allow) is { } port)
+        if (AllowLabel.FindDetachedPort(allow) is { } port)
         {
-            yield return LabelProblems.OpenToAll.Raise(name, (name, port));
+            yield return LabelProblems.PortOfSender.Raise(name, (name, port));
         }
     }
 
@@ -107,8 +130,9 @@ public static class LabelChecks
             : $"it shares the network stack of container {stackOwner}, which needs the label instead";
         bool isIsolated = container.NetworkMode == EngineNames.NoneMode;
 
-        // That label only ends a notice, which a container without a mesh network never gets.
-        foreach (string label in container.Labels.Remove(EngineNames.SeparateDataLabel).Keys.Where(LabelNames.IsKnown))
+        // These labels ask for nothing of a network.
+        string[] harmless = [EngineNames.SeparateDataLabel, EngineNames.TrustImageLabel];
+        foreach (string label in container.Labels.Keys.Except(harmless).Where(LabelNames.IsKnown))
         {
             if (label == EngineNames.IngressLabel && stackOwner is null)
             {

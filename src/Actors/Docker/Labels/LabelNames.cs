@@ -23,12 +23,14 @@ public static class LabelNames
         (EngineNames.VipLabel, "true", "A virtual IP for the container's services (`true`), or for the named ones."),
         (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
         (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
-            + "forward to the service. `80` means `80:80/tcp` on every host, `80@a+b` on hosts a and b."),
+            + "forward to the service. `80` means `80:80/tcp`, and `80@a+b` opens it only on hosts a and b."),
         (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, by address "
             + "or domain name, and through which exit hosts. It replaces the networks' option `egress`."),
         (WatchLabel.Name, "true", "Records the container's connections for `meshnet policy suggest` and the web page."),
         (EngineNames.SeparateDataLabel, "true", "The Compose service is meant to have its own volume on each host, "
             + "as a cache or a database replica has. This ends the notice `compose-data-split`."),
+        (EngineNames.TrustImageLabel, "true", "The labels of the container's image count as its own. An image cannot "
+            + "supply this label. `false` ends the warning `image-label-ignored`."),
     ];
 
     public static bool IsOurs(string label) => NameComparer.Fold(label).StartsWith(Prefix, StringComparison.Ordinal);
@@ -36,19 +38,10 @@ public static class LabelNames
     /// <summary>True for labels that apply only to attaching by label. Service, policy and ingress labels apply on every network.</summary>
     public static bool IsForJoining(string label) => IsOurs(label) && label is not (
         EngineNames.ServiceLabel or EngineNames.VipLabel or EngineNames.AllowLabel or EngineNames.IngressLabel
-        or EgressList.Label or WatchLabel.Name or EngineNames.SeparateDataLabel);
+        or EgressList.Label or WatchLabel.Name or EngineNames.SeparateDataLabel or EngineNames.TrustImageLabel);
 
-    /// <summary>The label that a key such as MESHNET_EGRESS, mesnet.allow or com.meshnet.allow stands for.</summary>
-    /// <returns>Null if it is near none.</returns>
-    public static string? FindMeant(string key)
-    {
-        const int EditsMax = 2;
-        string text = NameComparer.Fold(key).Trim();
-        return All.Select(known => known.Name)
-            .Where(name => text.EndsWith($".{name}", StringComparison.Ordinal)
-                || (Math.Abs(text.Length - name.Length) <= EditsMax && Spelling.Distance(text, name) <= EditsMax))
-            .MinBy(name => Spelling.Distance(text, name));
-    }
+    /// <inheritdoc cref="LabelSpelling.FindMeant"/>
+    public static string? FindMeant(string key) => LabelSpelling.FindMeant(key, All.Select(known => known.Name));
 
     public static bool IsKnown(string label) => All.Any(known => known.Name == label);
 

@@ -37,27 +37,28 @@ public static class LabelProblems
             + "Correct the label and create the container again.",
     };
 
-    public static readonly ProblemType<(string container, string port)> OpenToAll = new(
-        "label-allows-everybody",
-        Severity.Warning,
-        "container {container}: the label meshnet.allow opens {port} to everybody, because a comma begins a new rule",
-        Remedy.Steps("replace that comma with a blank, or write 'from:* {port}' if you mean everybody"));
+    public static readonly ProblemType<(string container, string port)> PortOfSender = new(
+        "label-port-of-sender",
+        Severity.Notice,
+        "container {container}: the label meshnet.allow opens {port} only to the sender before it",
+        Remedy.Steps("remove the comma before it, or write 'from:* {port}' if you mean everybody"));
 
-    public static readonly ProblemType<(string container, string label, string network)> FromImage = new(
-        "image-label-loosens-network",
+    public static readonly ProblemType<(string container, string labels)> FromImage = new(
+        "image-label-ignored",
         Severity.Warning,
-        "container {container} has the label {label} from its image, and it allows more than network {network} does",
-        Remedy.Steps("create it again with its own label {label}; to accept the image's value, add a comma to it"))
+        "container {container} has these labels from its image, so they open nothing: {labels}",
+        Remedy.Steps(
+            "create it again with the label meshnet.trust-image=true to obey them, or =false if this is meant"))
     {
-        Help = "The label loosens an egress list or a policy, uses an exit host, opens a port, joins a network, or "
-            + "takes a service's name.",
+        Help = "A label that you gave yourself counts as the image's if the image has the same value. If that is so "
+            + "for `meshnet.trust-image=true`, write `yes`.",
     };
 
-    public static readonly ProblemType<(string container, string reason)> ImageUnread = new(
-        "image-not-inspected",
-        Severity.Notice,
-        "a label of container {container} allows more than its network does, and may come from its image: {reason}",
-        Remedy.Steps("read the image's labels with 'docker image inspect'"));
+    public static readonly ProblemType<(string container, string labels)> ImageRemoved = FromImage with
+    {
+        Message = "container {container} may have these labels from its image, which Docker no longer has, so they "
+            + "open nothing: {labels}",
+    };
 
     public static readonly ProblemType<(string container, string reason)> IgnoredWithoutNetwork = Ignored with
     {

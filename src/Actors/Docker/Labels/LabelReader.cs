@@ -48,11 +48,8 @@ internal sealed class LabelReader(string networkMode, ImmutableSortedDictionary<
     {
         foreach (string label in labels.Keys.Where(label => LabelNames.IsOurs(label) && !LabelNames.IsKnown(label)))
         {
-            string meant = LabelNames.Nearest(label);
-            string risk = meant == EngineNames.AllowLabel && !labels.ContainsKey(meant)
-                ? ", so the container is open to everyone on its networks, unless they have icc=false"
-                : "";
-            _problems.Add($"the label {label} is not known and does nothing{risk}: did you mean {meant}?");
+            _problems.Add(
+                $"the label {label} is not known and does nothing: did you mean {LabelNames.Nearest(label)}?");
         }
     }
 

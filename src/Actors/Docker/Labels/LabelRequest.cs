@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Policy;
-
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>What a container's labels ask for.</summary>
@@ -18,9 +16,6 @@ public sealed record LabelRequest(
     string Error,
     ImmutableArray<string> Problems)
 {
-    /// <summary>Null without a policy label. The endpoint has these rules from its creation on, so it is never open.</summary>
-    public ImmutableArray<AllowRule>? Allow { get; init; }
-
     /// <summary>All of the container's labels.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
@@ -29,11 +24,10 @@ public sealed record LabelRequest(
 
     /// <summary>Null if the container has no label for attaching.</summary>
     /// <param name="networkMode">The container's network mode. Mesh networks are added to Docker's.</param>
-    public static LabelRequest? Read(string networkMode, ImmutableSortedDictionary<string, string> labels)
-    {
-        ImmutableArray<AllowRule>? allow = labels.TryGetValue(EngineNames.AllowLabel, out string? text) ? AllowLabel.Read(text).Rules : null;
-        return labels.Keys.Any(LabelNames.IsForJoining) ? new LabelReader(networkMode, labels).Read() with { Allow = allow, Labels = labels } : null;
-    }
+    public static LabelRequest? Read(string networkMode, ImmutableSortedDictionary<string, string> labels) =>
+        labels.Keys.Any(LabelNames.IsForJoining)
+            ? new LabelReader(networkMode, labels).Read() with { Labels = labels }
+            : null;
 
     /// <summary>The endpoint that the container has, or is to have, on each of the networks.</summary>
     public IEnumerable<EndpointId> EndpointsOf(string containerId) => Networks.Select(network => LabelEndpoint.Of(containerId, network));

@@ -7,7 +7,8 @@ public sealed record PublishedPorts(ImmutableArray<PublishedPort> Ports, Immutab
     /// <summary>The gateway bridge chooses a free one, as Docker does.</summary>
     private const string AnyPort = "0";
 
-    public static PublishedPorts Read(ImmutableArray<EnginePort> bindings)
+    /// <param name="defaultAddress">Where a binding without an address opens; null for all addresses.</param>
+    public static PublishedPorts Read(ImmutableArray<EnginePort> bindings, IPAddress? defaultAddress = null)
     {
         ImmutableArray<PublishedPort>.Builder ports = ImmutableArray.CreateBuilder<PublishedPort>();
         ImmutableArray<string>.Builder errors = ImmutableArray.CreateBuilder<string>();
@@ -15,7 +16,7 @@ public sealed record PublishedPorts(ImmutableArray<PublishedPort> Ports, Immutab
         {
             if (Read(binding, out string? error) is { } port)
             {
-                ports.Add(port);
+                ports.Add(binding.HostAddress.Length == 0 ? port with { HostAddress = defaultAddress } : port);
             }
             else
             {
