@@ -5,13 +5,15 @@ internal sealed class PathAnnouncer(IActorRef mesh)
 {
     private TunnelRecord? _tunnel;
     private PathsRecord? _paths;
-    private ImmutableSortedDictionary<NodeId, EncryptionStage>? _repeatedFor;
+    private ImmutableSortedDictionary<NodeId, EncryptionRecord>? _repeatedFor;
+    private MeshView? _inheritedFor;
 
     /// <summary>Lets a record that was sent, but is still not in the replica, be sent again.</summary>
     public void AllowRepeats()
     {
         _tunnel = null;
         _paths = null;
+        _inheritedFor = null;
     }
 
     public void OnRefused()
@@ -57,13 +59,29 @@ internal sealed class PathAnnouncer(IActorRef mesh)
         }
     }
 
+    public void AnnounceInherited(MeshView? view)
+    {
+        if (view?.Nodes.GetValueOrDefault(view.Self)?.JoinedOver is not { } subnets
+            || (_inheritedFor is not null && HostPaths.AreSame(_inheritedFor, view)))
+        {
+            return;
+        }
+
+        _inheritedFor = view;
+        ValueArray<InheritedPath> paths = new HostPaths(view).Privacy.Inherit(subnets);
+        if (paths != view.Encryption.GetValueOrDefault(view.Self, EncryptionRecord.None).Inherited)
+        {
+            mesh.Tell(new DescribeInheritedPaths(paths));
+        }
+    }
+
     /// <summary>Every host repeats that encryption is required, so that this outlives its author (I15).</summary>
     public void RepeatRequirement(MeshView? view)
     {
         if (view is not null
             && view.Nodes.ContainsKey(view.Self)
-            && view.Encryption.GetValueOrDefault(view.Self) < EncryptionStage.Required
-            && view.Encryption.ContainsValue(EncryptionStage.Required)
+            && view.Encryption.GetValueOrDefault(view.Self, EncryptionRecord.None).Stage < EncryptionStage.Required
+            && view.Encryption.Values.Any(record => record.Stage == EncryptionStage.Required)
             && !ReferenceEquals(_repeatedFor, view.Encryption))
         {
             _repeatedFor = view.Encryption;

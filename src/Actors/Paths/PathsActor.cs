@@ -179,6 +179,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
 
         AnnounceTunnel();
         _announcer.AnnouncePaths(View, _state?.Record);
+        _announcer.AnnounceInherited(View);
         _announcer.RepeatRequirement(View);
     }
 

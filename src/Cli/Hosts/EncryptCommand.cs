@@ -4,12 +4,15 @@ using MeshNet.Contracts.Client;
 
 namespace MeshNet.Cli.Hosts;
 
-/// <summary><c>meshnet encrypt</c>: makes a mesh that 0.2.0 founded as private as a new one.</summary>
+/// <summary><c>meshnet encrypt</c>: encrypts the public paths that 0.6.0 hosts have in clear.</summary>
 public static class EncryptCommand
 {
     public static Command Create(CliContext context)
     {
-        Command command = new("encrypt", "Move the paths between public addresses into WireGuard on all hosts; changes nothing unless all their tunnels work");
+        Command command = new(
+            "encrypt",
+            "Test the tunnels of the paths that are still in clear after an upgrade, "
+                + "and move public paths to hosts of 0.6.0 into them");
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);

@@ -19,7 +19,7 @@ internal sealed class PathEncryptor(MeshPresence presence)
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
-    /// <exception cref="ControlException">A tunnel does not work, so no path was changed.</exception>
+    /// <exception cref="ControlException">A tunnel does not work.</exception>
     public async Task<string> EncryptAsync(CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
@@ -33,18 +33,18 @@ internal sealed class PathEncryptor(MeshPresence presence)
         string rest = earlier.Length == 0 ? "" : $"; those of {Printable.List([.. earlier])} stay in clear until MeshNet is updated there";
         if (privacy.Stage >= EncryptionStage.Required)
         {
-            return $"this mesh already encrypts the paths between public addresses{rest}";
+            string[] waiting = await TestAsync(cancellation).ConfigureAwait(false);
+            return waiting.Length == 0
+                ? $"this mesh already encrypts the paths between public addresses{rest}"
+                : throw StillInClear(waiting);
         }
 
         EncryptionStage outcome = EncryptionStage.Off;
         try
         {
             await presence.AskAsync<Acknowledged>(new DescribeEncryption(EncryptionStage.Testing), cancellation).ConfigureAwait(false);
-            string[] failures = await UntilNoneAsync(async () => TunnelTest.Failures(await ViewAsync(cancellation).ConfigureAwait(false)), s_testTime, cancellation)
-                .ConfigureAwait(false);
-            outcome = failures.Length == 0
-                ? EncryptionStage.Required
-                : throw ControlException.Conflict($"no path was changed, because {KernelResult.Summary("; ", [.. failures])}", RefusalCode.HostUnreachable);
+            string[] failures = await TestAsync(cancellation).ConfigureAwait(false);
+            outcome = failures.Length == 0 ? EncryptionStage.Required : throw StillInClear(failures);
         }
         finally
         {
@@ -77,24 +77,17 @@ internal sealed class PathEncryptor(MeshPresence presence)
             select $"{same.Key} to {Printable.List([.. same])}";
         string advice = pathless.Count > 0 && failures.Length == 0 ? " ('meshnet doctor' says why)" : "";
 
-        // A path on the LAN is found only some seconds after the join, and never between IPv4 and IPv6: a VXLAN device has one family.
-        LocalUnderlay local = presence.Mesh().Underlay.Local;
-        string[] near =
-        [
-            .. from host in view.Nodes
-               where host.Key != view.Self && !paths.IsPlain(view.Self, host.Key) && !local.ClearText.EncryptsAll
-               where host.Value.Vtep.AddressFamily == view.Nodes.GetValueOrDefault(view.Self)?.Vtep.AddressFamily
-               where paths.RecordOf(host.Key).Addresses.Append(host.Value.Vtep).Any(address => LocalUnderlay.IsPrivate(address) && local.IsOnLink(address))
-               select host.Value.Name,
-        ];
-        string change = near.Length == 0 ? ""
-            : $". Paths within a LAN soon become unencrypted, which may apply to {Printable.List([.. near])}: "
-                + "see 'meshnet node ls'";
-        string summary = $"paths: {string.Join("; ", kinds)}{advice}{change}";
+        string summary = $"paths: {string.Join("; ", kinds)}{advice}";
         return view.Nodes.Count < 2
             ? []
             : [summary, .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
     }
+
+    private static ControlException StillInClear(string[] failures) => ControlException.Conflict(
+        $"some paths stay in clear, because {KernelResult.Summary("; ", [.. failures])}", RefusalCode.HostUnreachable);
+
+    private Task<string[]> TestAsync(CancellationToken cancellation) => UntilNoneAsync(
+        async () => TunnelTest.Failures(await ViewAsync(cancellation).ConfigureAwait(false)), s_testTime, cancellation);
 
     private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)
     {

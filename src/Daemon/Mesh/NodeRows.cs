@@ -17,6 +17,7 @@ public sealed class NodeRows(IDurableStore store)
     private static readonly byte[] AdvertiseKey = "advertise"u8.ToArray();
     private static readonly byte[] UnderlayKey = "underlay"u8.ToArray();
     private static readonly byte[] JoinedKey = "underlay-joined"u8.ToArray();
+    private static readonly byte[] JoinedOverKey = "underlay-joined-over"u8.ToArray();
     private static readonly byte[] SecondariesKey = "underlay-secondaries"u8.ToArray();
     private static readonly byte[] PathsKey = "underlay-paths"u8.ToArray();
     private static readonly byte[] FollowsRouteKey = "underlay-follows-route"u8.ToArray();
@@ -32,6 +33,7 @@ public sealed class NodeRows(IDurableStore store)
         ? last with
         {
             Joined = ReadAddresses(JoinedKey).FirstOrDefault(),
+            JoinedOver = ReadJoinedOver(),
             Secondaries = [.. ReadAddresses(SecondariesKey)],
             Paths = ReadPaths(last.Paths),
             FollowsRoute = Read(FollowsRouteKey) is not null,
@@ -54,6 +56,7 @@ public sealed class NodeRows(IDurableStore store)
     [
         .. flag is null ? [] : (StoreWrite[])[new(Bucket, ExternalFlagKey, Encoding.UTF8.GetBytes(flag.Given)), Row(flag)],
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
+        .. JoinedOverRow(underlay),
         new StoreWrite(Bucket, AdvertiseKey, Encoding.UTF8.GetBytes(advertise)),
         .. life,
     ]);
@@ -63,6 +66,7 @@ public sealed class NodeRows(IDurableStore store)
     [
         new StoreWrite(Bucket, UnderlayKey, Encoding.UTF8.GetBytes(underlay.ToString())),
         new StoreWrite(Bucket, JoinedKey, Encoding.UTF8.GetBytes($"{underlay.Joined}")),
+        .. JoinedOverRow(underlay),
         new StoreWrite(Bucket, SecondariesKey, Encoding.UTF8.GetBytes(string.Join(' ', underlay.Secondaries))),
         new StoreWrite(Bucket, PathsKey, underlay.Paths is { } paths ? Encode(paths) : null),
         new StoreWrite(Bucket, FollowsRouteKey, underlay.FollowsRoute ? [1] : null),
@@ -84,6 +88,29 @@ public sealed class NodeRows(IDurableStore store)
     }
 
     private static StoreWrite Row(ExternalAddress external) => new(Bucket, ExternalKey, Encoding.UTF8.GetBytes($"{external.Given} {external.Address}"));
+
+    private static StoreWrite[] JoinedOverRow(LastUnderlay underlay)
+    {
+        if (underlay.JoinedOver is not { } subnets)
+        {
+            return [];
+        }
+
+        WireWriter writer = new();
+        SubnetList.Write(writer, subnets);
+        return [new(Bucket, JoinedOverKey, writer.ToArray())];
+    }
+
+    private ValueArray<IPNetwork>? ReadJoinedOver()
+    {
+        if (ReadBytes(JoinedOverKey) is not { } bytes)
+        {
+            return null;
+        }
+
+        WireReader reader = new(bytes);
+        return SubnetList.Read(ref reader);
+    }
 
     private static byte[] Encode(MeasuredMtus paths)
     {

@@ -142,6 +142,13 @@ public sealed class RunningMesh : IAsyncDisposable
         LastUnderlay? last = rows.Underlay;
         ExternalAddress? external = await ExternalAddress.ResumeAsync(rows.ExternalFlag, context.Settings.AdvertiseExternal, rows.External, cancellation).ConfigureAwait(false);
         context.Adapters.UseExternal(external?.Address);
+        if (last is { JoinedOver: null })
+        {
+            bool hasFounded = new LifeRows(context.Store.Read).Founds;
+            bool hasExternal = external is not null;
+            last = last with { JoinedOver = JoinedSubnets.Recall(last, hasFounded, rows.Contacts, hasExternal) };
+        }
+
         UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
                 503,
@@ -222,7 +229,7 @@ public sealed class RunningMesh : IAsyncDisposable
         return new MeshNodeSetup(
             new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsJoining },
             rows.Founds,
-            new NodeRecord(node.Name, underlay.Address.Address, underlay.Paths.Smallest, ProductVersion.Text) { Mac = underlay.Mac, PathMtus = underlay.Paths },
+            underlay.Describe(node.Name),
             node.Secret,
             new TransportSession(new TransportSettings(node.Cluster, keys, node.Id, startNonce, settings.GossipPort)
             {

@@ -195,7 +195,7 @@ public sealed class UnderlayWatch : IAsyncDisposable
         TellPaths();
         _parts.Transport.Tell(now.Local);
         _parts.Membership.Tell(new ChangeAddress(now.Address));
-        _parts.Actors.Mesh.Tell(new DescribeHost(_record with { Vtep = now.Address.Address, UnderlayMtu = now.Paths.Smallest, PathMtus = now.Paths, Mac = now.Mac }));
+        _parts.Actors.Mesh.Tell(new DescribeHost(now.Describe(_record.Name)));
     }
 
     private string Describe(MeasuredMtus paths) =>

@@ -13,6 +13,9 @@ public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMt
     /// <summary>The address of the init or join, to which this host returns when it is back; null while that is <see cref="Address"/>.</summary>
     public IPAddress? Joined { get; init; }
 
+    /// <summary>The private subnet of the init or join, or none. Null in a store that 0.6.0 wrote.</summary>
+    public ValueArray<IPNetwork>? JoinedOver { get; init; }
+
     /// <summary>The interface's other static addresses. They may be floating IPs, so this host never moves to them.</summary>
     public ValueArray<IPAddress> Secondaries { get; init; } = [];
 

@@ -38,6 +38,9 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <inheritdoc cref="LastUnderlay.Joined"/>
     public IPAddress? Joined { get; init; }
 
+    /// <inheritdoc cref="LastUnderlay.JoinedOver"/>
+    public ValueArray<IPNetwork>? JoinedOver { get; init; }
+
     /// <inheritdoc cref="LastUnderlay.Secondaries"/>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
 
@@ -48,7 +51,25 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     public bool FollowsRoute { get; init; }
 
     /// <summary>The state to persist for the next start.</summary>
-    public LastUnderlay Last => new(Own, LinkName, Paths.Smallest < LinkMtu ? Paths : null) { Joined = Joined, Secondaries = Secondaries, FollowsRoute = FollowsRoute };
+    public LastUnderlay Last => new(Own, LinkName, Paths.Smallest < LinkMtu ? Paths : null)
+    {
+        Joined = Joined,
+        JoinedOver = JoinedOver,
+        Secondaries = Secondaries,
+        FollowsRoute = FollowsRoute,
+    };
+
+    /// <summary>What this host publishes. The operator has also chosen an external address that is private.</summary>
+    public NodeRecord Describe(string name)
+    {
+        ValueArray<IPNetwork> external = Own.Equals(Address.Address) ? [] : JoinedSubnets.Only(Address.Address);
+        return new(name, Address.Address, Paths.Smallest, ProductVersion.Text)
+        {
+            Mac = Mac,
+            PathMtus = Paths,
+            JoinedOver = JoinedOver is { } subnets ? [.. subnets, .. external] : null,
+        };
+    }
 
     /// <summary>Takes over the measured path MTUs.</summary>
     public UnderlayLink Narrowed(MeasuredMtus paths) => IsMtuGiven ? this : this with { Paths = paths.Within(LinkMtu) };
@@ -72,7 +93,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
             string source = advertise.Length == 0 ? $"{pattern.Origin}: meshnet.advertise, {pattern.Text}," : $"--advertise {advertise}";
             HostAddress match = pattern.Choose(host.Network.ListAddresses())
                 ?? throw ControlException.BadRequest($"{source} matches no address of this host: give an address, interface or subnet that 'ip address' shows");
-            return Of(match, PortOf(null, settings), settings);
+            return Enter(match, PortOf(null, settings));
         }
 
         IPEndPoint? given = Parse(advertise);
@@ -81,19 +102,24 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         {
             if (contact is not null && host.SourceTo(contact) is { } source)
             {
-                return Of(source, port, settings);
+                return Enter(source, port);
             }
 
             (HostAddress chosen, string note) = new UnderlayChoice(host.Network.ListAddresses(), host.Network.SuggestOutsideVpn).First()
                 ?? throw ControlException.BadRequest("this host has no default route, so no address can be chosen: give one with --advertise");
-            return Of(chosen, port, settings) with { ChoiceNote = note };
+            return Enter(chosen, port) with { ChoiceNote = note };
         }
 
         string text = given is null ? $"meshnet.advertise, {wanted}," : $"--advertise {wanted}";
         return host.Network.Find(wanted) is { } found
-            ? Of(found, port, settings)
+            ? Enter(found, port)
             : throw ControlException.BadRequest(
                 $"{text} is not an address of this host (see: ip address). If the host is behind 1:1 NAT, give its public address with --advertise-external");
+
+        UnderlayLink Enter(HostAddress own, ushort at) => Of(own, at, settings) with
+        {
+            JoinedOver = JoinedSubnets.AtEntry(own, contact, hasExternal: settings.AdvertiseExternal is not null),
+        };
     }
 
     /// <summary>
@@ -138,6 +164,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         return Of(chosen, PortOf(given, settings), settings) with
         {
             Joined = chosen.Address.Equals(joined) || chosen.Address.AddressFamily != joined?.AddressFamily ? null : joined,
+            JoinedOver = JoinedSubnets.Widen(last?.JoinedOver ?? JoinedSubnets.Only(joined ?? chosen.Address), chosen),
             Secondaries = choice.Secondaries(chosen),
             FollowsRoute = last?.FollowsRoute == true,
             Problem = isWrong ? UnderlayProblems.AdvertiseMissing.Raise("", (configured: settings.AdvertisePattern?.Text ?? $"{settings.Advertise}", address: $"{chosen.Address}"))

@@ -13,6 +13,8 @@ public sealed class BridgeRoutes(RoutingNetlink netlink)
     /// <summary>High enough that the kernel's connected route to the whole subnet wins while this host is the network's gateway.</summary>
     private const uint NetworkMetric = 1024;
 
+    private const string NotInClear = "its advertised address is behind NAT, or not in meshnet.overlay.trusted-subnets";
+
     private readonly NextHops _hops = new(netlink);
 
     public void Ensure(BridgePlan plan, KernelResult result)
@@ -28,7 +30,7 @@ public sealed class BridgeRoutes(RoutingNetlink netlink)
 
         Segment segment = SegmentReader.Read(netlink, plan.Self, [.. hosts]);
         Dictionary<NodeRecord, string> detours = hosts.Zip(segment.Detours)
-            .ToDictionary(pair => pair.First, pair => TransitTo(plan, pair.First) is not null ? "" : plan.Tunnelled.Contains(pair.First) ? Segment.Tunnelled : pair.Second);
+            .ToDictionary(pair => pair.First, pair => TransitTo(plan, pair.First) is not null ? "" : plan.Tunnelled.Contains(pair.First) ? NotInClear : pair.Second);
         int? link = segment.LinkName is { } name ? netlink.Links.Find(name)?.Index : null;
         if (link is { } index)
         {

@@ -35,6 +35,11 @@ internal static class UnderlayRules
         set {{OwnIPv6}} {
             type ipv6_addr
         }
+        set vpn_peers {
+            type ipv4_addr
+            size 65535
+            flags dynamic
+        }
         chain refuse_container {
             counter name {{Containers}} drop
         }
@@ -79,9 +84,17 @@ internal static class UnderlayRules
             meta mark & {{FirewallMark.OwnVxlan}} != 0 accept
             counter name {{Containers}} drop
         }
+        # When a VPN stops, the default route would take its packets out in clear. IPv6 sends even from an address that
+        # is gone. IPv4 does not, but keeps the address of a link that is down.
+        chain leaving {
+            meta nfproto ipv6 fib saddr type != local drop
+            meta nfproto ipv4 meta oiftype != ether fib saddr . oif type local add @vpn_peers { ip daddr }
+            ip daddr @vpn_peers meta oiftype ether fib saddr . oif type != local drop
+            meta skuid 0-4294967295 goto sockets
+        }
         chain output {
             type filter hook output priority raw; policy accept;
-            meta skuid 0-4294967295 udp dport {{port}} goto sockets
+            udp dport {{port}} goto leaving
         }
 
         """);

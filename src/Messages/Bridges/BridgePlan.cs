@@ -10,7 +10,10 @@ public sealed record BridgePlan(NodeRecord Self, ValueArray<ExportedBridge> Own,
     /// <summary>The networks in routed mode.</summary>
     public ValueArray<RoutedNetwork> Networks { get; init; } = [];
 
-    /// <summary>The hosts without a plain path. No route leads to their address, even if it is in this host's subnet: it may be another site's.</summary>
+    /// <summary>
+    /// The hosts without a plain path to their advertised address. No route leads to that address, even if it is in
+    /// this host's subnet: it may be another site's.
+    /// </summary>
     public ValueArray<NodeRecord> Tunnelled { get; init; } = [];
 
     /// <summary>Those of them that the tunnel's transit link leads to, with their address on it.</summary>
@@ -28,7 +31,9 @@ public sealed record BridgePlan(NodeRecord Self, ValueArray<ExportedBridge> Own,
         }
 
         HostPaths paths = new(view);
-        ILookup<bool, NodeRecord> byPlain = view.Nodes.Where(node => node.Key != view.Self).ToLookup(node => paths.IsPlain(view.Self, node.Key), node => node.Value);
+        ILookup<bool, NodeRecord> byPlain = view.Nodes.Where(node => node.Key != view.Self).ToLookup(
+            node => paths.IsPlain(view.Self, node.Key) && paths.Privacy.AllowsRoutes(view.Self, node.Key),
+            node => node.Value);
         return new(
             self,
             view.Bridges.GetValueOrDefault(view.Self, []),

@@ -50,6 +50,14 @@ public sealed class HostPaths(MeshView view)
     /// <summary>Whether plain VXLAN would work between two hosts.</summary>
     public bool IsDirect(NodeId from, NodeId to) => LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to));
 
+    /// <summary>Whether two hosts share a private or trusted network, with or without WireGuard on it.</summary>
+    public bool IsNear(NodeId from, NodeId to) =>
+        IsPlain(from, to) || (IsDirect(from, to) && AddressOf(to, from) is { } at && LocalUnderlay.IsPrivate(at));
+
+    /// <summary>Where a peer reaches a host without NAT, if it does.</summary>
+    public IPAddress? AddressOf(NodeId host, NodeId peer) =>
+        LinkBetween(peer, host)?.Remote.Address ?? view.Nodes.GetValueOrDefault(host)?.Vtep;
+
     /// <summary>The link as <paramref name="from"/> has verified it, else as <paramref name="to"/> has, so that a pair changes over with one record.</summary>
     public PeerLink? LinkBetween(NodeId from, NodeId to) =>
         RecordOf(from).Links.GetValueOrDefault(to)
@@ -75,7 +83,8 @@ public sealed class HostPaths(MeshView view)
     /// <summary>The end of a message about a tunnel that fails: the setting that would do without it. Empty if there is none.</summary>
     public string ClearTextAdvice(NodeId peer) => !Privacy.Forbids(view.Self, peer) ? ""
         : Privacy.PolicyOf(view.Self).EncryptsAll || Privacy.PolicyOf(peer).EncryptsAll ? "; to allow clear text instead, turn off meshnet.overlay.encrypt-all-paths on both hosts"
-        : "; to allow clear text instead, list both hosts' addresses in meshnet.overlay.trusted-subnets";
+        : "; to allow clear text instead, list both hosts' addresses in meshnet.overlay.trusted-subnets"
+            + $" (on this path, {AddressOf(view.Self, peer)} and {AddressOf(peer, view.Self)})";
 
     /// <param name="host">A host that the view has a node record of.</param>
     public TunnelAddresses AddressesOf(NodeId host) => (_addresses ??= TunnelAddresses.Assign(view.Nodes.Keys))[host];

@@ -1,48 +1,155 @@
 namespace MeshNet.Messages;
 
-/// <summary>Which pairs of hosts could use plain VXLAN, but should not (I12). A pure function of the replica, and the same at both ends of a pair.</summary>
+/// <summary>
+/// Which pairs of hosts could use plain VXLAN, but must not (I12). A pure function of the replica, and the same at both
+/// ends of a pair.
+/// </summary>
 public sealed class PathPrivacy(MeshView view, HostPaths paths)
 {
     private EncryptionStage? _stage;
     private bool? _needsTunnel;
 
-    public EncryptionStage Stage => _stage ??= view.Encryption.Values.DefaultIfEmpty().Max();
+    public EncryptionStage Stage =>
+        _stage ??= view.Encryption.Values.Select(record => record.Stage).DefaultIfEmpty().Max();
 
     /// <summary>Some pair is tunnelled, or tests its tunnel, only for privacy.</summary>
     public bool NeedsTunnel => _needsTunnel ??= view.Nodes.Keys
-        .Where(host => PolicyOf(host).EncryptsAll || (Stage != EncryptionStage.Off && HasUntrustedAddress(host)))
+        .Where(MayNeedTunnel)
         .Any(host => view.Nodes.Keys.Any(peer => peer != host && (Forbids(host, peer) || IsTested(host, peer))));
 
     /// <summary>The pair reaches each other directly, but must use the tunnel.</summary>
     public bool Forbids(NodeId one, NodeId other) =>
-        (PolicyOf(one).EncryptsAll || PolicyOf(other).EncryptsAll || (Stage >= EncryptionStage.Required && IsPublic(one, other))) && CanSwitch(one, other);
+        (EncryptsAll(one, other) || HasForbiddenAddress(one, other)) && CanSwitch(one, other);
 
     /// <summary>The pair is in clear, and probes the tunnel that it is about to use.</summary>
-    public bool IsTested(NodeId one, NodeId other) => Stage == EncryptionStage.Testing && IsExposed(one, other) && CanSwitch(one, other);
+    public bool IsTested(NodeId one, NodeId other)
+    {
+        bool mayBe = KnowJoins(one, other)
+            ? AwaitsTunnel(one, other)
+            : Stage == EncryptionStage.Testing && IsPublic(one, other);
+        return mayBe && IsExposed(one, other) && CanSwitch(one, other);
+    }
 
-    /// <summary>The pair is in clear although the settings of one of them, or an address that neither trusts, speak against that.</summary>
-    public bool IsExposed(NodeId one, NodeId other) => (PolicyOf(one).EncryptsAll || PolicyOf(other).EncryptsAll || IsPublic(one, other)) && paths.IsPlain(one, other);
+    /// <summary>The pair is in clear although a setting, or an address on its path, speaks against that.</summary>
+    public bool IsExposed(NodeId one, NodeId other) =>
+        (EncryptsAll(one, other) || !EndsOf(one, other).All(Accepts)) && paths.IsPlain(one, other);
+
+    /// <summary>An end of the pair still lists it in <see cref="EncryptionRecord.Inherited"/>.</summary>
+    public bool AwaitsTunnel(NodeId one, NodeId other) =>
+        !InheritedBy(one, other).IsEmpty || !InheritedBy(other, one).IsEmpty;
+
+    /// <summary>Whether the rule lets a host's address carry a peer's packets in clear.</summary>
+    public bool Allows(NodeId host, IPAddress address, NodeId peer) => Allows(new PathEnd(host, address, peer));
+
+    /// <summary>Routes lead to a host's advertised address, even where VXLAN takes another.</summary>
+    public bool AllowsRoutes(NodeId one, NodeId other) =>
+        !KnowJoins(one, other) || IsTested(one, other) || AdvertisedEnds(one, other).All(Accepts);
 
     /// <summary>False for a host of 0.2.0, which would go on sending in clear.</summary>
     public bool Follows(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.Sites;
 
+    /// <summary>False if one of them runs 0.6.0, which sends in clear between any private addresses.</summary>
+    public bool KnowJoins(NodeId one, NodeId other) => JoinedOver(one) is not null && JoinedOver(other) is not null;
+
     public ClearTextPolicy PolicyOf(NodeId host) => view.Paths.TryGetValue(host, out PathsRecord? record) && Follows(host) ? record.ClearText : ClearTextPolicy.Default;
+
+    /// <summary>What this host should publish as <see cref="EncryptionRecord.Inherited"/>.</summary>
+    /// <param name="joinedOver">This host's, which the view lacks at the first start after an upgrade.</param>
+    public ValueArray<InheritedPath> Inherit(ValueArray<IPNetwork> joinedOver) =>
+    [
+        .. from peer in view.Nodes.Keys
+           where peer != view.Self
+           from address in ClearAddressesTo(peer)
+           where !IsListed(new(view.Self, address, peer)) && !IsWithin(joinedOver, address)
+           select new InheritedPath(peer, address),
+    ];
+
+    private static bool IsWithin(ValueArray<IPNetwork> subnets, IPAddress address) =>
+        subnets.Items.Any(subnet => subnet.Contains(address));
+
+    /// <summary>
+    /// Nothing is added once both hosts are upgraded. Both must have an answer, because a host whose daemon is down
+    /// would not follow the switch.
+    /// </summary>
+    private IEnumerable<IPAddress> ClearAddressesTo(NodeId peer)
+    {
+        NodeId self = view.Self;
+        if (!KnowJoins(self, peer))
+        {
+            IEnumerable<PathEnd> ends = paths.IsPlain(self, peer) ? EndsOf(self, peer) : [];
+            return ends.Where(end => end.Host == self).Select(end => end.Address).Distinct();
+        }
+
+        bool hasAnswered =
+            paths.RecordOf(self).Tunnels.ContainsKey(peer) && paths.RecordOf(peer).Tunnels.ContainsKey(self);
+        return hasAnswered ? [] : InheritedBy(self, peer);
+    }
+
+    private ValueArray<IPNetwork>? JoinedOver(NodeId host) => view.Nodes.GetValueOrDefault(host)?.JoinedOver;
+
+    private ImmutableArray<IPAddress> InheritedBy(NodeId host, NodeId peer) =>
+        view.Encryption.TryGetValue(host, out EncryptionRecord? record)
+            ? [.. record.Inherited.Items.Where(path => path.Peer == peer).Select(path => path.Own)]
+            : [];
+
+    private bool EncryptsAll(NodeId one, NodeId other) => PolicyOf(one).EncryptsAll || PolicyOf(other).EncryptsAll;
 
     private bool CanSwitch(NodeId one, NodeId other) => Follows(one) && Follows(other) && paths.IsDirect(one, other);
 
-    private bool HasUntrustedAddress(NodeId host) =>
-        !paths.RecordOf(host).Links.Values.SelectMany(link => new[] { link.Local, link.Remote.Address }).Append(view.Nodes[host].Vtep).All(PolicyOf(host).Trusts);
+    private bool HasForbiddenAddress(NodeId one, NodeId other) => !EndsOf(one, other).All(Allows);
+
+    private bool IsPublic(NodeId one, NodeId other) => !EndsOf(one, other).All(IsPrivateOrListed);
+
+    private bool Allows(PathEnd end) => KnowJoins(end.Host, end.Peer)
+        ? Accepts(end) || InheritedBy(end.Host, end.Peer).Contains(end.Address)
+        : Stage < EncryptionStage.Required || IsPrivateOrListed(end);
+
+    /// <summary>The operator has chosen the address, as far as its host tells.</summary>
+    private bool Accepts(PathEnd end) => JoinedOver(end.Host) is { } subnets
+        ? IsWithin(subnets, end.Address) || IsListed(end)
+        : IsPrivateOrListed(end);
+
+    private bool IsPrivateOrListed(PathEnd end) => LocalUnderlay.IsPrivate(end.Address) || IsListed(end);
+
+    private bool IsListed(PathEnd end) =>
+        IsWithin(PolicyOf(end.Host).Trusted, end.Address) || IsWithin(PolicyOf(end.Peer).Trusted, end.Address);
+
+    /// <summary>A quick test that spares most meshes a look at every pair.</summary>
+    private bool MayNeedTunnel(NodeId host)
+    {
+        if (PolicyOf(host).EncryptsAll)
+        {
+            return true;
+        }
+
+        IEnumerable<PathEnd> ends = paths.RecordOf(host).Links
+            .SelectMany(link => EndsOf(host, link.Key, link.Value))
+            .Append(new(host, view.Nodes[host].Vtep, host));
+        return (Stage != EncryptionStage.Off || JoinedOver(host) is not null) && !ends.All(Accepts);
+    }
 
     /// <summary>Each end may have chosen other addresses, so both directions count.</summary>
-    private bool IsPublic(NodeId one, NodeId other)
+    private IEnumerable<PathEnd> EndsOf(NodeId one, NodeId other) =>
+        (paths.LinkBetween(one, other), paths.LinkBetween(other, one)) is ({ } there, { } back)
+            ? [.. EndsOf(one, other, there), .. EndsOf(other, one, back)]
+            : AdvertisedEnds(one, other);
+
+    private static PathEnd[] EndsOf(NodeId from, NodeId to, PeerLink link) =>
+        [new(from, link.Local, to), new(to, link.Remote.Address, from)];
+
+    private IEnumerable<PathEnd> AdvertisedEnds(NodeId one, NodeId other)
     {
-        (ClearTextPolicy first, ClearTextPolicy second) = (PolicyOf(one), PolicyOf(other));
-        return IsPublicFrom(one, other) || IsPublicFrom(other, one);
+        if (view.Nodes.TryGetValue(one, out NodeRecord? first))
+        {
+            yield return new(one, first.Vtep, other);
+        }
 
-        bool IsPublicFrom(NodeId from, NodeId to) => paths.LinkBetween(from, to) is { } link
-            ? IsUntrusted(link.Local) || IsUntrusted(link.Remote.Address)
-            : IsUntrusted(view.Nodes.GetValueOrDefault(from)?.Vtep) || IsUntrusted(view.Nodes.GetValueOrDefault(to)?.Vtep);
-
-        bool IsUntrusted(IPAddress? address) => address is not null && !first.Trusts(address) && !second.Trusts(address);
+        if (view.Nodes.TryGetValue(other, out NodeRecord? second))
+        {
+            yield return new(other, second.Vtep, one);
+        }
     }
+
+    /// <summary>The address of a host on its path to a peer.</summary>
+    private readonly record struct PathEnd(NodeId Host, IPAddress Address, NodeId Peer);
 }

@@ -16,6 +16,12 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     /// <summary>Null if an earlier version wrote the record.</summary>
     public MeasuredMtus? PathMtus { get; init; }
 
+    /// <summary>
+    /// The private subnets over which the operator joined this host, where its paths may be in clear (I12). Null if
+    /// 0.6.0 wrote the record. It is encoded only after <see cref="PathMtus"/>.
+    /// </summary>
+    public ValueArray<IPNetwork>? JoinedOver { get; init; }
+
     public byte[] Encode()
     {
         WireWriter writer = new();
@@ -33,6 +39,10 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
         {
             writer.Byte((byte)Revision);
             PathMtus?.Write(writer);
+            if (PathMtus is not null && JoinedOver is { } subnets)
+            {
+                SubnetList.Write(writer, subnets);
+            }
         }
 
         return writer.ToArray();
@@ -47,6 +57,7 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
             Mac = reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null,
             Revision = reader.AtEnd ? ProtocolRevision.HostMac : (ProtocolRevision)reader.Byte(),
             PathMtus = reader.AtEnd ? null : MeasuredMtus.Read(ref reader),
+            JoinedOver = reader.AtEnd ? null : SubnetList.Read(ref reader),
         };
     }
 }

@@ -32,5 +32,8 @@ public sealed record DescribePaths(PathsRecord Paths) : IMeshRequest;
 /// <summary>This host's stage in the encryption of paths. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeEncryption(EncryptionStage Stage) : IMeshRequest;
 
+/// <summary>This host's <see cref="EncryptionRecord.Inherited"/>. Answer: <see cref="Acknowledged"/>.</summary>
+public sealed record DescribeInheritedPaths(ValueArray<InheritedPath> Paths) : IMeshRequest;
+
 /// <summary>Sets an attribute of this host; an empty value removes it. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeAttribute(string Name, string Value) : IMeshRequest;

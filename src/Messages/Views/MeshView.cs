@@ -46,7 +46,8 @@ public sealed record MeshView(
     public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; init; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
     /// <summary>What each host has published on the encryption of paths. <see cref="PathPrivacy"/> interprets it.</summary>
-    public ImmutableSortedDictionary<NodeId, EncryptionStage> Encryption { get; init; } = ImmutableSortedDictionary<NodeId, EncryptionStage>.Empty;
+    public ImmutableSortedDictionary<NodeId, EncryptionRecord> Encryption { get; init; } =
+        ImmutableSortedDictionary<NodeId, EncryptionRecord>.Empty;
 
     /// <summary>The current mesh key, which a peer without an entry in <see cref="TunnelSecrets"/> must have.</summary>
     public ClusterSecret? Secret { get; init; }

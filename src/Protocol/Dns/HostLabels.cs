@@ -27,7 +27,7 @@ public sealed class HostLabels
 
     public NodeId Self { get; }
 
-    /// <summary>The hosts to which this one has a plain path. Set only by <see cref="WithPaths"/>.</summary>
+    /// <summary>The hosts on this one's private or trusted networks. Set only by <see cref="WithPaths"/>.</summary>
     public ImmutableSortedSet<NodeId> Near { get; private init; } = [];
 
     public static HostLabels Of(MeshView view) => new(view.Self, view.Nodes);
@@ -38,7 +38,7 @@ public sealed class HostLabels
     public static IEnumerable<NodeId> NearIn(MeshView view)
     {
         HostPaths paths = new(view);
-        return view.Nodes.Keys.Where(host => host != view.Self && paths.IsPlain(view.Self, host));
+        return view.Nodes.Keys.Where(host => host != view.Self && paths.IsNear(view.Self, host));
     }
 
     /// <summary>The host-qualified form of a name.</summary>

@@ -55,7 +55,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     }
 
     /// <summary>
-    /// Prefers local containers, which saves a hop, and then those of hosts on plain paths.
+    /// Prefers local containers, which saves a hop, and then those of hosts on the same private network.
     /// Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
     /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
     /// reached at its own port or, if it is tunnelled, last of all on its containers' network, provided that this host exposes that.
@@ -78,7 +78,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
                 .GroupBy(member => (
                     member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host),
                     IsTunnelled: IsTunnelled(member, view, paths),
-                    IsFar: member.Host != view.Self && !paths.IsPlain(view.Self, member.Host)))
+                    IsFar: member.Host != view.Self && !paths.IsNear(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
         IngressTarget[] here =

@@ -19,6 +19,9 @@ internal sealed class RequestRouter(
     /// <inheritdoc cref="MeshStateMachine.StoreShortage"/>
     public string? StoreShortage { get; set; }
 
+    public EncryptionRecord OwnEncryption =>
+        context.Table.Encryption.GetValueOrDefault(context.Self, EncryptionRecord.None);
+
     public void Take(long request, IMeshRequest asked)
     {
         // These write nothing, so a host answers them in any phase.
@@ -174,7 +177,8 @@ internal sealed class RequestRouter(
             case CloseNetwork network: services.Networks.Close(request, network); break;
             case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
             case DescribeTunnel host: Publish(request, RecordKey.Tunnel, host.Tunnel.Encode()); break;
-            case DescribeEncryption host: Publish(request, RecordKey.Encryption, new EncryptionRecord(host.Stage).Encode()); break;
+            case DescribeEncryption host: Publish(request, OwnEncryption with { Stage = host.Stage }); break;
+            case DescribeInheritedPaths host: Publish(request, OwnEncryption with { Inherited = host.Paths }); break;
             case DescribePaths host: Publish(request, RecordKey.Paths, host.Paths.Encode()); break;
             case DescribeAttribute attribute: Publish(request, attribute); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;
@@ -221,6 +225,9 @@ internal sealed class RequestRouter(
         context.Journal.Put(key, record);
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
+
+    private void Publish(long request, EncryptionRecord record) =>
+        Publish(request, RecordKey.Encryption, record.Encode());
 
     private void Publish(long request, DescribeAttribute attribute)
     {

@@ -84,7 +84,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>What each host has found out about its paths.</summary>
     public ImmutableSortedDictionary<NodeId, PathsRecord> Paths { get; private set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
-    public ImmutableSortedDictionary<NodeId, EncryptionStage> Encryption { get; private set; } = ImmutableSortedDictionary<NodeId, EncryptionStage>.Empty;
+    public ImmutableSortedDictionary<NodeId, EncryptionRecord> Encryption { get; private set; } =
+        ImmutableSortedDictionary<NodeId, EncryptionRecord>.Empty;
 
     /// <summary>The records of kind <see cref="RecordKind.ClientRevoked"/>, with their writers.</summary>
     public ImmutableSortedSet<(NodeId Revoker, RecordKey Key)> Revocations { get; private set; } = [];
@@ -231,7 +232,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 Revision++;
                 break;
             case RecordKind.Encryption:
-                Encryption = change.New is null ? Encryption.Remove(change.Owner) : Encryption.SetItem(change.Owner, EncryptionRecord.Decode(change.New).Stage);
+                Encryption = change.New is null
+                    ? Encryption.Remove(change.Owner)
+                    : Encryption.SetItem(change.Owner, EncryptionRecord.Decode(change.New));
                 Revision++;
                 break;
             default:

@@ -99,6 +99,7 @@ public sealed class GossipPaths
     /// <returns>False if the view changes nothing here.</returns>
     internal bool Follow(TimeSpan now, MeshView view)
     {
+        _context.Privacy = new HostPaths(view).Privacy;
         if (_hasRecords && ReferenceEquals(view.Paths, _context.Records))
         {
             return false;

@@ -17,6 +17,9 @@ internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnd
 
     public ImmutableSortedDictionary<NodeId, PathsRecord> Records { get; set; } = ImmutableSortedDictionary<NodeId, PathsRecord>.Empty;
 
+    /// <summary>Null before the first view.</summary>
+    public PathPrivacy? Privacy { get; set; }
+
     /// <inheritdoc cref="ProbeContext.Now"/>
     public TimeSpan Now { get => probes.Now; set => probes.Now = value; }
 

@@ -218,14 +218,18 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
         }
     }
 
-    /// <summary>Private before public, and the advertised one before its like. A host that is not open has no public address that is worth a try.</summary>
+    /// <summary>
+    /// Those that may be in clear first, because a pair that has one may have no WireGuard. Then private before public,
+    /// and the advertised one before its like. A host that is not open has no public address that is worth a try.
+    /// </summary>
     private ImmutableArray<IPEndPoint> CandidatesOf(Member member)
     {
         IPAddress advertised = member.Address.Address;
         IEnumerable<IPEndPoint> own = context.OtherAddressesOf(member.Id)
             .Prepend(advertised)
             .Where(address => !member.IsOutboundOnly || LocalUnderlay.IsPrivate(address) || context.Underlay.IsOnLink(address))
-            .OrderBy(address => !LocalUnderlay.IsPrivate(address))
+            .OrderBy(address => context.Privacy?.Allows(member.Id, address, context.Self.Id) == false)
+            .ThenBy(address => !LocalUnderlay.IsPrivate(address))
             .Select(address => new IPEndPoint(address, member.Address.Port));
 
         // Where it was joined, a member is reached before its other addresses are known, and behind 1:1 NAT even if it does not know its public address.

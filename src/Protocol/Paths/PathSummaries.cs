@@ -31,7 +31,11 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
             view.Nodes.Keys.Where(host => host != view.Self).ToImmutableSortedDictionary(host => host, host => PathTo(host, candidates, links?.Underlay)))
         : new(links?.Inbound ?? Inbound.Open, NatKind.None, links?.PublicAddress, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty);
 
-    private bool IsTested(NodeId peer) => tunnels.Candidates!.Paths.Privacy.IsTested(tunnels.Candidates.View.Self, peer);
+    private bool IsTested(NodeId peer)
+    {
+        (PathPrivacy privacy, NodeId self) = (tunnels.Candidates!.Paths.Privacy, tunnels.Candidates.View.Self);
+        return privacy.AwaitsTunnel(self, peer) || privacy.IsTested(self, peer);
+    }
 
     /// <summary>Tells a peer that its NAT is symmetric, which one open host alone cannot.</summary>
     private bool ShowsOtherPort(NodeId peer, IPEndPoint endpoint) =>
@@ -51,12 +55,23 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
                     + "hosts and the relay for rules that are not MeshNet's, with 'nsenter --net=/run/meshnet/netns/mnwg0 nft list ruleset'",
             },
             _ when path.Relay is not null => new(PathKind.Relayed, IsTunnelled: true) { Relay = path.Relay, RoundTrip = path.Relayed.RoundTrip.Smoothed },
-            _ => new(!candidates.Paths.IsDirect(candidates.View.Self, peer) && IsPunched(path, candidates) ? PathKind.Punched : PathKind.Direct, IsTunnelled: true)
+            _ => new(KindOf(path, candidates, underlay), IsTunnelled: true)
             {
                 Address = path.Endpoint?.Address,
                 RoundTrip = path.Direct.RoundTrip.Smoothed,
             },
         };
+    }
+
+    private static PathKind KindOf(TunnelPath path, TunnelCandidates candidates, LocalUnderlay? underlay)
+    {
+        if (!candidates.Paths.IsDirect(candidates.View.Self, path.Peer))
+        {
+            return IsPunched(path, candidates) ? PathKind.Punched : PathKind.Direct;
+        }
+
+        bool isLan = path.Endpoint?.Address is { } at && LocalUnderlay.IsPrivate(at) && underlay?.IsOnLink(at) == true;
+        return isLan ? PathKind.Lan : PathKind.Direct;
     }
 
     /// <summary>Only a forwarded port explains a path to an endpoint that no open host sees, or from behind a symmetric NAT.</summary>

@@ -3,11 +3,16 @@ namespace MeshNet.Protocol.Paths;
 /// <summary>Reports this host's paths that are in clear although others may read them.</summary>
 public static class PrivacyProblems
 {
-    public static readonly ProblemType<string> PathInClear = new(
-        "path-in-clear", Severity.Warning, "containers' traffic to {host} crosses a public network in clear", Remedy.Fix("meshnet encrypt"))
+    public static readonly ProblemType<(string host, string reason)> PathInClear = new(
+        "path-in-clear",
+        Severity.Warning,
+        "containers' traffic to {host} is still in clear, as it was before the upgrade: {reason}",
+        Remedy.Inspect("meshnet node ls"))
     {
-        Help = "A mesh that was founded by 0.2.0 does not start to encrypt by itself, because its WireGuard port may be closed. `meshnet encrypt` tests the tunnels before it "
-            + "switches to them. To accept clear text instead, set `overlay.trusted-subnets`.",
+        Delay = TimeSpan.FromSeconds(20),
+        MessageHasAdvice = true,
+        Help = "An upgrade cuts no working path, so this one moves into WireGuard only when its tunnel answers. "
+            + "To accept clear text instead, set `overlay.trusted-subnets`.",
     };
 
     public static readonly ProblemType<string> EarlierVersion = new(
@@ -42,6 +47,9 @@ public static class PrivacyProblems
         return
             from host in view.Nodes
             where host.Key != view.Self && view.Nodes.ContainsKey(view.Self) && privacy.IsExposed(view.Self, host.Key)
-            select (privacy.Follows(host.Key) ? PathInClear : EarlierVersion).Raise(host.Value.Name, host.Value.Name);
+            let name = host.Value.Name
+            select privacy.KnowJoins(view.Self, host.Key)
+                ? PathInClear.Raise(name, (host: name, reason: TunnelTest.Obstacle(view, view.Self, host.Key)))
+                : EarlierVersion.Raise(name, name);
     }
 }

@@ -64,6 +64,10 @@ internal sealed class TunnelCandidates(MeshView view)
         return [.. endpoints.Distinct().Where(endpoint => !own.Contains(endpoint.Address) && own.Any(address => address.AddressFamily == endpoint.AddressFamily))];
     }
 
+    /// <summary>The peer's WireGuard port on a private network that both hosts share; null if there is none.</summary>
+    public IPEndPoint? NearEndpointOf(NodeId peer) =>
+        Paths.IsNear(view.Self, peer) ? new(Paths.AddressOf(peer, view.Self)!, view.Tunnels[peer].Port) : null;
+
     public bool MayRelay(NodeId host) => host != view.Self && Paths.Traverses(host) && KeyOf(host) is not null && Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: true };
 
     /// <summary>The hosts that would forward to a peer.</summary>

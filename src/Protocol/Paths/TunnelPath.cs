@@ -42,6 +42,7 @@ internal sealed class TunnelPath(NodeId peer, WireGuardKey key, NodeId? relay, T
     private static readonly BackOff s_relayPauses = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(32));
 
     private readonly TimeSpan _readyAt = created + KeySpread;
+    private readonly TunnelMove _move = new();
     private ImmutableArray<IPEndPoint> _endpoints = [];
     private int _nextEndpoint;
     private TimeSpan _nextDial;
@@ -196,6 +197,16 @@ internal sealed class TunnelPath(NodeId peer, WireGuardKey key, NodeId? relay, T
             (Endpoint, _nextDial) = (endpoints[_nextEndpoint], now + DialTime);
             _nextEndpoint = (_nextEndpoint + 1) % endpoints.Length;
             Dialled = new(Endpoint, now);
+        }
+    }
+
+    /// <summary>Only one end moves a working tunnel. The other follows, as WireGuard roams.</summary>
+    public void MoveNearer(TimeSpan now, TunnelCandidates candidates)
+    {
+        if (candidates.View.Self < peer && _move.Next(now, candidates.NearEndpointOf(peer), Endpoint, Direct) is { } to)
+        {
+            Dialled = new(to, now);
+            IsProbeDue = true;
         }
     }
 

@@ -73,9 +73,15 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
             Shared = SecretOf(host).TunnelKey,
             Allowed = [.. allowed.Select(Whole)],
         };
-        return _paths.To(host) is VxlanRoute.Plain plain
-            ? peer with { Endpoint = new(plain.Vtep, view.Tunnels[host].Port) }
-            : peer with { Dial = ChoiceOf(host).Dial, Keepalive = WireGuardPeer.NatKeepalive };
+        PeerDial? dial = ChoiceOf(host).Dial;
+        if (_paths.To(host) is not VxlanRoute.Plain plain)
+        {
+            return peer with { Dial = dial, Keepalive = WireGuardPeer.NatKeepalive };
+        }
+
+        // The ends of a tested tunnel dial in turn, because handshakes that cross both fail.
+        IPEndPoint endpoint = new(plain.Vtep, view.Tunnels[host].Port);
+        return peer with { Endpoint = endpoint, Dial = endpoint.Equals(dial?.Endpoint) ? dial : null };
     }
 
     private IEnumerable<(IPAddress Destination, int Mtu)> NarrowPaths(SortedSet<NodeId> addressed)

@@ -117,6 +117,7 @@ internal sealed class TunnelProbes(ProbeContext context)
         {
             tunnel.Choose(context.Now, candidates, () => RelaysTo(tunnel.Peer));
             tunnel.Dial(context.Now, candidates, context.Add);
+            tunnel.MoveNearer(context.Now, candidates);
         }
 
         // Behind NAT, traffic may have to move to any open host at any moment, so those must know this host's current mapping.

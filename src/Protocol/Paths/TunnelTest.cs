@@ -1,6 +1,6 @@
 namespace MeshNet.Protocol.Paths;
 
-/// <summary>The result of <see cref="EncryptionStage.Testing"/>, as the hosts have published it.</summary>
+/// <summary>What the pairs in clear have published on the tunnels that they test.</summary>
 public static class TunnelTest
 {
     /// <summary>A sentence for each tested pair whose tunnel has not answered. One end's word is enough, because a ping and its answer take both directions.</summary>
@@ -11,7 +11,16 @@ public static class TunnelTest
             from one in view.Nodes.Keys
             from other in view.Nodes.Keys
             where one < other && paths.Privacy.IsTested(one, other) && !paths.RecordOf(one).Tunnels.ContainsKey(other) && !paths.RecordOf(other).Tunnels.ContainsKey(one)
-            select Lack(one) ?? Lack(other) ?? $"the tunnel between {Name(one)} and {Name(other)} does not answer: allow {Port(one)}, and {Port(other)}";
+            select Obstacle(view, one, other);
+    }
+
+    /// <summary>Why a pair's tunnel may not answer, with the remedy.</summary>
+    public static string Obstacle(MeshView view, NodeId one, NodeId other)
+    {
+        return Lack(one)
+            ?? Lack(other)
+            ?? $"the tunnel between {Name(one)} and {Name(other)} does not answer: "
+                + $"allow {Port(one)}, and {Port(other)}";
 
         string Name(NodeId host) => view.Nodes[host].Name;
 

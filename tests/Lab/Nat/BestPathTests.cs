@@ -97,11 +97,20 @@ public sealed class BestPathTests
         _ = (await nat[2].Join()).Output;
         await nat.StartServers();
 
-        await nat.Sees(1, 2, "without a tunnel", row => !row.Tunnelled && row.Path == "direct");
+        await nat.Sees(1, 2, "in a tunnel", row => row.Tunnelled && row.Path == "direct");
         await nat.Talk(1, 2);
-        long before = await Received();
-        await nat.Downloads(1, 2);
-        Assert.InRange(await Received() - before, NatLab.BigFileBytes, long.MaxValue);
+        await Eventually.Becomes(
+            "a download comes over the private link",
+            BytesOfDownload,
+            bytes => bytes > NatLab.BigFileBytes,
+            NatLab.Timeout);
+
+        async Task<long> BytesOfDownload()
+        {
+            long before = await Received();
+            await nat.Downloads(1, 2);
+            return await Received() - before;
+        }
 
         async Task<long> Received() => long.Parse((await nat[1].Exec("cat", "/sys/class/net/eth2/statistics/rx_bytes")).Output, CultureInfo.InvariantCulture);
     }

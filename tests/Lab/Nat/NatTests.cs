@@ -22,7 +22,7 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
     }
 
     [Theory]
-    [InlineData(Home, Neighbour, "lan", false, "")]
+    [InlineData(Home, Neighbour, "lan", true, "")]
     [InlineData(Home, Public, "direct", true, "")]
     [InlineData(Mobile, Public, "direct", true, "")]
     [InlineData(Home, Office, "punched", true, "")]
@@ -49,9 +49,20 @@ public sealed class NatTests(NatTests.Sites sites) : NatTest(sites), IClassFixtu
     }
 
     [Fact]
-    public async Task Hosts_of_one_site_use_plain_vxlan_which_stays_on_their_lan()
+    public async Task Hosts_that_found_each_other_on_a_lan_use_plain_vxlan_only_if_it_is_trusted()
     {
         await Nat.HasPath(Home, Neighbour, "lan");
+        await Nat.Talk(Home, Neighbour);
+        Assert.Equal(["replies"], await Observe("home", Home, Neighbour));
+        Afterwards(async () =>
+        {
+            await Nat.Set(Home, "overlay.trusted-subnets = []");
+            await Nat.Sees(Neighbour, Home, "in the tunnel", row => row is { Path: "lan", Tunnelled: true });
+        });
+
+        await Nat.Set(Home, "overlay.trusted-subnets = [192.168.1.0/24]");
+
+        await Nat.Sees(Neighbour, Home, "in clear", row => row is { Path: "lan", Tunnelled: false });
         await Nat.Talk(Home, Neighbour);
         Assert.Equal(["replies", "clear", "vxlan"], await Observe("home", Home, Neighbour));
         Assert.Equal(["replies"], await Observe("switch", Home, Neighbour));

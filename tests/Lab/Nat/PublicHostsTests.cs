@@ -64,34 +64,52 @@ public sealed class PublicHostsTests
     }
 
     [LongFact]
-    public async Task A_mesh_of_the_second_release_stays_in_clear_until_one_command_has_tested_its_tunnels()
+    public async Task An_upgrade_moves_a_found_path_into_its_tunnel_once_that_answers_and_for_good()
     {
         await using NatLab nat = new(2, "--public");
         await nat.Lab.InitializeAsync();
-        await Release.Second.Install(nat.Lab);
+        await Release.Last.Install(nat.Lab);
         await Blank(nat, isRelease: true);
         await Found(nat);
         await nat.StartServers();
-        await Upgrade(nat, 1);
-        await Says(nat, "[path-in-clear-to-earlier-version]");
-        await Upgrade(nat, 2);
-        await Says(nat, "[path-in-clear]");
+        await AddProvidersNetwork(nat);
+        await Uses(nat, isTunnelled: false);
 
         _ = (await nat[1].Exec("nft", CloseWireGuard)).Output;
         await using (PingStream ping = await nat.Ping(1, 2))
         {
-            (await nat[2].Exec(TimeSpan.FromMinutes(1), ["meshnet", "encrypt"])).Complains("UDP port 7949 in to docker-node1");
-            await ping.LostNothing("a test of the tunnels that fails");
+            await Upgrade(nat, 1);
+            await Says(nat, "[path-in-clear-to-earlier-version]");
+            await Upgrade(nat, 2);
+            await Says(nat, "UDP port 7949 in to docker-node1");
+            await ping.LostNothing("an upgrade while WireGuard's port is closed");
         }
 
-        _ = (await nat[1].Exec("nft", "delete table ip closed")).Output;
         string download = $"curl -sS -m 60 --limit-rate 300k -o /dev/null -w '%{{size_download}}' http://{await nat.AddressOf(2)}/big";
         Task<CommandResult> connection = nat[1].Docker(TimeSpan.FromMinutes(1), ["exec", "c1", "sh", "-c", download]);
-        Assert.Equal("the paths between public addresses now use WireGuard", (await nat[2].MeshNet("encrypt")).Output);
-        Assert.Equal($"{NatLab.BigFileBytes}", (await connection).Output);
+        _ = (await nat[1].Exec("nft", "delete table ip closed")).Output;
         await Uses(nat, isTunnelled: true);
+        Assert.Equal($"{NatLab.BigFileBytes}", (await connection).Output);
+        await nat.HasPath(1, 2, "lan");
         Assert.Equal(["replies"], await Observe(nat));
         Assert.DoesNotContain("in clear", await nat[1].Status(), StringComparison.Ordinal);
+
+        _ = (await nat[1].Exec("nft", CloseWireGuard)).Output;
+        await nat.HasPath(1, 2, "none");
+        Assert.Empty(await Observe(nat));
+    }
+
+    /// <summary>A second card on each server, whose frames pass the switch.</summary>
+    private static async Task AddProvidersNetwork(NatLab nat)
+    {
+        await nat.Run("exec", "switch", "ip", "link", "add", "shared", "up", "type", "bridge");
+        foreach (int host in (int[])[1, 2])
+        {
+            string card = $"shared{host} up master shared type veth peer name eth9 netns {nat.Lab.InitOf(host)}";
+            await nat.Run("exec", "switch", "sh", "-ec", $"ip link add {card}");
+            string setup = $"ip link set eth9 up; ip address add 100.64.{host}.7/16 dev eth9";
+            await nat.Run("exec", host, "sh", "-ec", setup);
+        }
     }
 
     private static async Task Blank(NatLab nat, bool isRelease)

@@ -55,6 +55,31 @@ public sealed class UnderlayTableTests
         Assert.Equal((Sent * 2, 0), next.CountRefused());
     }
 
+    [PrivilegedTheory]
+    [InlineData("100.101.0.1", "100.101.0.2")]
+    [InlineData("fd7a::1", "fd7a::2")]
+    public void The_default_route_does_not_take_the_packets_of_a_vpn_that_has_stopped(string own, string peer)
+    {
+        bool isIPv6 = own.Contains(':', StringComparison.Ordinal);
+        using TwoHosts lab = new(isIPv6);
+        lab.Hosts[0].Execute("sh", "-ec", $"""
+            ip tuntap add vpn0 mode tun; ip link set vpn0 up
+            ip address add {own} dev vpn0 {(isIPv6 ? "nodad" : "")}; ip route add {peer} dev vpn0
+            ip route replace default via {lab.Vtep(1)}
+            """);
+        Table(lab, 0).Ensure(IPAddress.Parse(own), [IPAddress.Parse(peer)], keepsUnknown: false);
+        IPEndPoint from = new(IPAddress.Parse(own), 0), to = new(IPAddress.Parse(peer), Port);
+        using Socket socket = lab.Hosts[0].Namespace.CreateSocket(from.AddressFamily, SocketType.Dgram);
+        socket.Bind(from);
+        socket.SendTo(new byte[8], to);
+
+        lab.Hosts[0].Execute("ip", "link", "set", "vpn0", "down");
+
+        socket.SendTo(new byte[8], new IPEndPoint(to.Address, Port + 1));
+        SocketException refusal = Assert.Throws<SocketException>(() => socket.SendTo(new byte[8], to));
+        Assert.Equal(SocketError.AccessDenied, refusal.SocketErrorCode);
+    }
+
     [PrivilegedFact]
     public void A_flush_of_the_whole_ruleset_is_reported()
     {

@@ -15,7 +15,11 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.Head, new LogHead(new LogVersion(3, 4)).Encode(), bytes => LogHead.Decode(bytes).Encode()),
         new(
             RecordKind.Node,
-            new NodeRecord("docker-node1", IPAddress.Parse("10.1.2.3"), 1400, "1") { PathMtus = MeasuredMtus.Of(1500, new Dictionary<NodeId, int> { [new(3)] = 1400 }) }.Encode(),
+            new NodeRecord("docker-node1", IPAddress.Parse("10.1.2.3"), 1400, "1")
+            {
+                PathMtus = MeasuredMtus.Of(1500, new Dictionary<NodeId, int> { [new(3)] = 1400 }),
+                JoinedOver = [IPNetwork.Parse("10.1.2.0/24")],
+            }.Encode(),
             bytes => NodeRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Network,
@@ -102,7 +106,13 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 FormerName = "docker-node3",
             }.Encode(),
             bytes => AdmissionRecord.Decode(bytes).Encode()),
-        new(RecordKind.Encryption, new EncryptionRecord(EncryptionStage.Required).Encode(), bytes => EncryptionRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.Encryption,
+            new EncryptionRecord(EncryptionStage.Required)
+            {
+                Inherited = [new(Samples.Bob, IPAddress.Parse("10.0.0.1"))],
+            }.Encode(),
+            bytes => EncryptionRecord.Decode(bytes).Encode()),
         new(
             RecordKind.VirtualIp,
             new VirtualIpRecord("web", 0x0A000009, 7, 3, IsRetired: true).Encode(),

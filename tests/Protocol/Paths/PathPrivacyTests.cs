@@ -17,13 +17,80 @@ public sealed class PathPrivacyTests
     [InlineData("2001:db8::1", "2001:db8::2", "0.0.0.0/0", false)]
     [InlineData("192.0.2.1", "192.0.2.2", "192.0.2.2/32", false)]
     [InlineData("192.0.2.1", "192.0.2.2", "192.0.2.0/24", true)]
-    public void Only_private_and_trusted_addresses_are_in_clear_and_both_ends_agree(string own, string other, string trusted, bool isPlain)
+    public void With_a_host_of_the_last_release_private_and_trusted_addresses_are_in_clear(
+        string own, string other, string trusted, bool isPlain)
     {
         MeshView view = With(View(own, other, EncryptionStage.Required), new(EncryptsAll: false, trusted.Length > 0 ? [IPNetwork.Parse(trusted)] : []));
         HostPaths paths = new(view);
 
         Assert.Equal((isPlain, isPlain, !isPlain), (paths.IsPlain(s_self, s_peer), paths.IsPlain(s_peer, s_self), paths.NeedsTunnel));
         Assert.Empty(PrivacyProblems.Of(view));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.0/24", "10.0.1.0/24", "", true)]
+    [InlineData("10.0.0.0/24", "", "", false)]
+    [InlineData("10.0.1.0/24", "10.0.0.0/24", "", false)]
+    [InlineData("100.101.0.1/32", "100.101.0.2/32", "", false)]
+    [InlineData("", "", "10.0.0.0/16", true)]
+    [InlineData("10.0.0.0/24", "", "10.0.1.2/32", true)]
+    public void Each_end_must_be_where_it_was_joined_or_trusted(string own, string other, string trusted, bool isPlain)
+    {
+        MeshView view = Joined(View("10.0.0.1", "10.0.1.2", EncryptionStage.Off), own, other);
+        view = With(view, new(EncryptsAll: false, Subnets(trusted)));
+        HostPaths paths = new(view);
+
+        Assert.Equal((isPlain, isPlain), (paths.IsPlain(s_self, s_peer), paths.IsPlain(s_peer, s_self)));
+        Assert.Equal(!isPlain, paths.NeedsTunnel);
+        Assert.True(paths.IsNear(s_self, s_peer));
+        Assert.Empty(PrivacyProblems.Of(view));
+    }
+
+    [Fact]
+    public void The_lan_that_replaces_a_vpn_is_tunnelled()
+    {
+        MeshView view = View("100.101.0.1", "100.101.0.2", EncryptionStage.Required);
+        view = Joined(view, "100.101.0.1/32", "100.101.0.2/32");
+
+        Assert.IsType<VxlanRoute.Plain>(new HostPaths(view).To(s_peer));
+        Assert.IsType<VxlanRoute.Tunnelled>(new HostPaths(OverLan(view)).To(s_peer));
+    }
+
+    [Fact]
+    public void No_route_leads_to_a_public_address_beside_a_trusted_lan()
+    {
+        MeshView view = Joined(View("192.0.2.1", "192.0.2.2", EncryptionStage.Required), "", "");
+        view = OverLan(With(view, new(EncryptsAll: false, Subnets("192.168.1.0/24"))));
+
+        Assert.True(new HostPaths(view).IsPlain(s_self, s_peer));
+        Assert.Equal("peer", Assert.Single(BridgePlan.Of(view)!.Tunnelled).Name);
+    }
+
+    [Fact]
+    public void An_upgrade_keeps_only_the_path_in_use_in_clear_until_both_ends_have_an_answer()
+    {
+        MeshView former = View("192.0.2.1", "192.0.2.2", EncryptionStage.Off);
+        MeshView view = Joined(former, "", "");
+        foreach (NodeId host in (NodeId[])[s_self, s_peer])
+        {
+            EncryptionRecord record = new(EncryptionStage.Off) { Inherited = Inherited(former with { Self = host }) };
+            view = view with { Encryption = view.Encryption.SetItem(host, EncryptionRecord.Decode(record.Encode())) };
+        }
+
+        Assert.True(new HostPaths(view) is { NeedsTunnel: true } paths && paths.IsPlain(s_self, s_peer));
+        Assert.Contains("UDP port 7949 in to peer", Assert.Single(PrivacyProblems.Of(view)).Message);
+        Assert.False(new HostPaths(OverLan(view)).IsPlain(s_self, s_peer));
+        Assert.Single(Inherited(Answered(view, s_self, s_peer)));
+        Assert.Empty(Inherited(Answered(Answered(view, s_self, s_peer), s_peer, s_self)));
+
+        static ValueArray<InheritedPath> Inherited(MeshView view) => new HostPaths(view).Privacy.Inherit([]);
+
+        static MeshView Answered(MeshView view, NodeId host, NodeId peer)
+        {
+            PathsRecord record = PathsRecord.Default;
+            record = record with { Tunnels = record.Tunnels.Add(peer, new(view.Nodes[peer].Vtep, 7949)) };
+            return view with { Paths = view.Paths.Add(host, record) };
+        }
     }
 
     [Fact]
@@ -45,7 +112,7 @@ public sealed class PathPrivacyTests
         MeshView off = View("192.0.2.1", "192.0.2.2", EncryptionStage.Off), required = View("192.0.2.1", "192.0.2.2", EncryptionStage.Required);
         MeshView mixed = required with { Nodes = off.Nodes.SetItem(s_peer, off.Nodes[s_peer] with { Revision = ProtocolRevision.NatTraversal }) };
 
-        Assert.Equal("path-in-clear", Assert.Single(PrivacyProblems.Of(off)).Type.Code);
+        Assert.Equal("path-in-clear-to-earlier-version", Assert.Single(PrivacyProblems.Of(off)).Type.Code);
         Assert.Equal("path-in-clear-to-earlier-version", Assert.Single(PrivacyProblems.Of(mixed)).Type.Code);
         Assert.All([off, mixed], view => Assert.False(new HostPaths(view).NeedsTunnel));
         Assert.Equal("the path to peer is now inside WireGuard", Assert.Single(ViewEvents.Between(off, required)).Text);
@@ -77,6 +144,24 @@ public sealed class PathPrivacyTests
         Assert.Empty(TunnelTest.Failures(view with { Paths = view.Paths.Add(s_peer, answered) }));
     }
 
+    private static ValueArray<IPNetwork> Subnets(string text) => text.Length > 0 ? [IPNetwork.Parse(text)] : [];
+
+    /// <summary>The records pass the codec.</summary>
+    private static MeshView Joined(MeshView view, string own, string other)
+    {
+        return view with { Nodes = view.Nodes.SetItem(s_self, Over(s_self, own)).SetItem(s_peer, Over(s_peer, other)) };
+
+        NodeRecord Over(NodeId host, string subnet) =>
+            NodeRecord.Decode((view.Nodes[host] with { PathMtus = new(1500), JoinedOver = Subnets(subnet) }).Encode());
+    }
+
+    private static MeshView OverLan(MeshView view)
+    {
+        PeerLink link = new(IPAddress.Parse("192.168.1.1"), IPEndPoint.Parse("192.168.1.2:7947"), IsPlain: true);
+        PathsRecord record = PathsRecord.Default with { Links = PathsRecord.Default.Links.Add(s_peer, link) };
+        return view with { Paths = view.Paths.Add(s_self, record) };
+    }
+
     /// <summary>The policy passes the codec, as it does between hosts.</summary>
     private static MeshView With(MeshView view, ClearTextPolicy policy) =>
         view with { Paths = view.Paths.Add(s_peer, PathsRecord.Decode((PathsRecord.Default with { ClearText = policy }).Encode())) };
@@ -89,7 +174,7 @@ public sealed class PathPrivacyTests
         {
             Nodes = empty.Nodes.Clear().Add(s_self, new("self", IPAddress.Parse(own), 1500, "1")).Add(s_peer, new("peer", IPAddress.Parse(other), 1500, "1")),
             Tunnels = empty.Tunnels.Add(s_self, tunnel).Add(s_peer, tunnel),
-            Encryption = empty.Encryption.Add(s_peer, stage),
+            Encryption = empty.Encryption.Add(s_peer, new(stage)),
         };
     }
 }

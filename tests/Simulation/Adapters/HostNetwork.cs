@@ -34,6 +34,9 @@ internal sealed class HostNetwork(Underlay underlay, int index, IPEndPoint addre
     /// <summary>Its LAN carries nothing from it or to it, though it keeps its address.</summary>
     public bool IsLanDown { get; set; }
 
+    /// <summary>Its firewall has WireGuard's port closed at its address on the LAN.</summary>
+    public bool DropsWireGuardOnLan { get; set; }
+
     /// <summary>As <c>nat.relay</c>.</summary>
     public bool Relays { get; set; } = true;
 

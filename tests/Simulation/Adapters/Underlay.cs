@@ -136,7 +136,9 @@ internal sealed class Underlay(DeterministicLoop loop, SplitMix64 random)
     public void Carry(HostNetwork from, int port, IPEndPoint to, int bytes, Action<HostNetwork, IPEndPoint> arrive)
     {
         from.WireBytes += HeaderBytes + bytes;
-        if (Route(from, port, to, isStream: false) is var (receiver, source) && !Happens(Weather.Lost + Weather.Corrupted))
+        if (Route(from, port, to, isStream: false) is var (receiver, source)
+            && !(receiver.DropsWireGuardOnLan && port == receiver.Tunnel.Port && to.Address.Equals(receiver.LanAddress))
+            && !Happens(Weather.Lost + Weather.Corrupted))
         {
             receiver.WireBytes += HeaderBytes + bytes;
             loop.Schedule(Delay(from, receiver), () => arrive(receiver, source));

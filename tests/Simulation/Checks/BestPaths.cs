@@ -17,8 +17,8 @@ internal static class BestPaths
 
     /// <summary>Where one host's overlays should send the packets for another's containers.</summary>
     public static IPAddress VtepOf(Host to, Host from) =>
-        from.Network.SharesLanWith(to.Network) ? to.Network.LanAddress!
-        : IsOpen(from) && IsOpen(to) ? to.Address.Address
+        from.Network.SharesLanWith(to.Network) && MayBeClear(from, to) ? to.Network.LanAddress!
+        : IsOpen(from) && IsOpen(to) && MayBeClear(from, to) ? to.Address.Address
         : new HostPaths(from.Ask<MeshView>(from.Parts!.Mesh, GetMeshView.Instance)).AddressesOf(to.Id).Destination;
 
     /// <summary>The first pair whose status names another path than the best, as a sentence.</summary>
@@ -31,7 +31,7 @@ internal static class BestPaths
             {
                 PeerStatus? path = status.Peers.GetValueOrDefault(to.Id);
                 PathKind best = Between(from, to);
-                bool isTunnelled = best != PathKind.Lan && !(IsOpen(from) && IsOpen(to));
+                bool isTunnelled = !MayBeClear(from, to) || (best != PathKind.Lan && !(IsOpen(from) && IsOpen(to)));
                 if (path is null || (path.Kind, path.IsTunnelled) != (best, isTunnelled))
                 {
                     return $"the path from {from.Name} to {to.Name} should be {best}{(isTunnelled ? " and tunnelled" : "")}, and is {path}";
@@ -59,6 +59,8 @@ internal static class BestPaths
             }
         }
     }
+
+    private static bool MayBeClear(Host from, Host to) => (from.JoinedOver, to.JoinedOver) is not ([], []);
 
     private static bool IsOpen(Host host) => host.Network is { Site: null, HasIpv4: true } or { IsForwarded: true };
 }

@@ -12,7 +12,7 @@ internal sealed record WorldOptions
     /// <summary>Where each host is; empty for a flat world, in which all reach each other.</summary>
     public ImmutableArray<Placement> Places { get; init; } = [];
 
-    /// <summary>The mesh encrypts public paths from its start.</summary>
+    /// <summary>From its start, the mesh encrypts all paths over which its hosts were not joined.</summary>
     public bool IsPrivate { get; init; }
 
     public MeshSettings Mesh { get; init; } = new()

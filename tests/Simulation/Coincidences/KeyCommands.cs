@@ -63,7 +63,7 @@ internal static class KeyCommands
     public static readonly OperatorCommand Encrypt = new(
         "encrypt",
         mesh => mesh.Order(new DescribeEncryption(EncryptionStage.Required)),
-        (_, host) => Stage.View(host).Encryption.ContainsValue(EncryptionStage.Required))
+        (_, host) => new HostPaths(Stage.View(host)).Privacy.Stage == EncryptionStage.Required)
     {
         Check = (_, host) => KernelChecks.CheckPrivate(host),
     };

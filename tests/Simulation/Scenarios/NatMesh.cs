@@ -11,8 +11,13 @@ internal sealed class NatMesh
 
     /// <param name="nodes">Those beyond <paramref name="places"/> are open.</param>
     public NatMesh(int nodes, ulong seed, params ImmutableArray<Placement> places)
+        : this(new Stage(seed, [.. places, .. Enumerable.Repeat(Placement.Open, nodes - places.Length)]))
     {
-        Stage = new(seed, [.. places, .. Enumerable.Repeat(Placement.Open, nodes - places.Length)]);
+    }
+
+    public NatMesh(Stage stage)
+    {
+        Stage = stage;
         Stage.Gather();
         Stage.CreateNetwork(Hosts[0], Network, "10.77.0.0/24");
         _containers.AddRange(Hosts.Select(host => (host, Stage.Run(host, Network, $"c{host.Index}"))));
