@@ -76,6 +76,9 @@ public sealed class DockerLab : IAsyncLifetime
     /// <summary>The file of the network namespace of the host that stands outside.</summary>
     public string OutsideNamespace => $"/run/netns/{Prefix}outside";
 
+    /// <summary>The queries that the outside DNS server has received.</summary>
+    public string DnsLog => $"/var/tmp/{Prefix}lab/outside/dnsmasq.log";
+
     /// <summary>The file of the network namespace of the Nth site's router.</summary>
     public string RouterNamespace(int site) => $"/run/netns/{Prefix}r{site}";
 

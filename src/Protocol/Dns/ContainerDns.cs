@@ -17,7 +17,7 @@ public sealed record ContainerDns
     /// <summary>Its <c>--link</c> aliases on those networks, in lower case.</summary>
     public ImmutableArray<string> LocalLinks { get; init; } = [];
 
-    /// <summary>The subnets of all its Docker networks; null while one of them is not known.</summary>
+    /// <summary>The subnets of its networks outside the mesh; null while one of them is not known.</summary>
     public ImmutableArray<IPNetwork>? Subnets { get; init; }
 
     /// <summary><c>gw-priority</c> by network name.</summary>

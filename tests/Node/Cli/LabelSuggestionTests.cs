@@ -17,7 +17,7 @@ public sealed class LabelSuggestionTests
 
         Assert.Equal("from:proxy tcp/80-81", labels.Allow);
         Assert.Contains("left out, as it needs an entry for all ports: ping from probe", labels.Notes);
-        Assert.Equal("10.0.0.1 tcp/22, a.example tcp/443", labels.Egress);
+        Assert.Equal("10.0.0.1 tcp/22, a.example tcp/443, a.lan tcp/22", labels.Egress);
         Assert.Contains("refused, and left out: tcp/22 from other", labels.Notes);
     }
 

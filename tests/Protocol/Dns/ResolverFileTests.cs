@@ -64,6 +64,10 @@ public sealed class ResolverFileTests
     }
 
     [Fact]
+    public void The_last_search_line_counts() => Assert.Equal<string>(
+        ["lan", "example.org"], ResolverFile.SearchDomains("domain old\nsearch LAN example.org.\n# search no\n"));
+
+    [Fact]
     public void A_file_that_was_not_redirected_is_not_changed_by_restoring()
     {
         Assert.Equal(Original, ResolverFile.Restore(Original));

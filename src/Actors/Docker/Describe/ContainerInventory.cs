@@ -55,7 +55,7 @@ internal sealed class ContainerInventory
             IsResolverFileOwn = EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id),
             LocalNetworks = [.. local.Select(RankOf)],
             LocalLinks = [.. local.SelectMany(one => one.Links).Select(link => NameComparer.Fold(link.Alias))],
-            Subnets = SubnetsOf(container),
+            Subnets = SubnetsOf(byIsMesh[false]),
             Priorities = byIsMesh[true].Where(endpoint => endpoint.Priority != 0)
                 .ToImmutableSortedDictionary(endpoint => endpoint.NetworkName, endpoint => endpoint.Priority, StringComparer.Ordinal),
         };
@@ -88,10 +88,10 @@ internal sealed class ContainerInventory
                 .OfType<IPAddress>()
                 .Select(ReverseName.Of));
 
-    private ImmutableArray<IPNetwork>? SubnetsOf(EngineContainerDetails container)
+    private ImmutableArray<IPNetwork>? SubnetsOf(IEnumerable<EngineEndpoint> endpoints)
     {
         List<IPNetwork> subnets = [];
-        foreach (EngineEndpoint endpoint in container.Endpoints)
+        foreach (EngineEndpoint endpoint in endpoints)
         {
             if (!_networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network))
             {
