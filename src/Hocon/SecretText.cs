@@ -10,8 +10,10 @@ public static partial class SecretText
 
     private const string Quotes = "\"'`“”„‘’«»";
 
+    /// <summary>No secret has the NULs of UTF-16 without a byte order mark, or the Ctrl-Z of a DOS file.</summary>
     /// <exception cref="FormatException">The file is too long.</exception>
-    public static string Read(Stream file) => TextFile.Read(file, CharactersMax, isAscii: true);
+    public static string Read(Stream file) =>
+        TextFile.Read(file, CharactersMax, isAscii: true).Replace("\0", "", StringComparison.Ordinal).TrimEnd('\u001A');
 
     /// <summary>What is not in a comment, with its line breaks: a token may be wrapped.</summary>
     public static string Uncommented(string text)

@@ -10,9 +10,17 @@ public sealed class TextFileTests
     [InlineData("utf-16BE")]
     [InlineData("utf-32")]
     [InlineData("utf-32BE")]
-    public void Unicode_is_read_with_or_without_a_mark_and_with_any_line_ends(string encoding) => Assert.All(
-        ["a = é\nb = €\n", "\uFEFFa = é\r\nb = €\r\n\u001A", "a = é\rb = €\r"],
+    public void Unicode_with_a_mark_is_read_with_any_line_ends(string encoding) => Assert.All(
+        ["\uFEFFa = é\nb = €\n", "\uFEFFa = é\r\nb = €\r\n", "\uFEFFa = é\rb = €\r"],
         text => Assert.Equal("a = é\nb = €\n", Read(Encoding.GetEncoding(encoding).GetBytes(text))));
+
+    [Fact]
+    public void Without_a_mark_a_file_is_UTF_8()
+    {
+        Assert.Equal("a = é", Read(Encoding.UTF8.GetBytes("a = é")));
+        FormatException refusal = Assert.Throws<FormatException>(() => Read(Encoding.Unicode.GetBytes("a = 1")));
+        Assert.Contains("UTF-16 without a byte order mark: save it as", refusal.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_code_page_is_refused_where_it_would_change_a_value()
