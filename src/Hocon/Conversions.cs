@@ -27,8 +27,12 @@ internal static class Conversions
     };
 
     public static TimeSpan ToTimeSpan(HoconValue value, string path, bool allowInfinite) =>
-        Durations.Parse(Scalar(value, path, "a duration"), allowInfinite)
-            ?? throw Wrong(value, path, "a duration such as 500ms, 2s, 1.5m, 1h or 1d");
+        Scalar(value, path, "a duration") switch
+        {
+            "infinite" when allowInfinite => Timeout.InfiniteTimeSpan,
+            var text => Durations.Parse(text)
+                ?? throw Wrong(value, path, "a duration such as 500ms, 2s, 1.5m, 1h or 1d"),
+        };
 
     /// <summary>An object whose keys are numbers is a list too, so that a command line can set single elements.</summary>
     public static IReadOnlyList<HoconValue> ToItems(HoconValue value, string path)

@@ -33,6 +33,8 @@ public sealed class UnitTests
     [InlineData("2 days", 172_800_000_000)]
     [InlineData("1e3ms", 1_000_000)]
     [InlineData("-1s", -1_000_000)]
+    [InlineData("1h30m", 5_400_000_000)]
+    [InlineData("1 minute 5 s", 65_000_000)]
     [InlineData("\"  7  s  \"", 7_000_000)]
     public void A_duration_is_a_number_and_a_unit(string text, long microseconds) =>
         Assert.Equal(TimeSpan.FromMicroseconds(microseconds), Read(text).GetTimeSpan("a"));
@@ -49,6 +51,16 @@ public sealed class UnitTests
     [InlineData("Infinite")]
     public void What_is_no_duration_is_refused(string text) =>
         Assert.Throws<HoconException>(() => Read(text).GetTimeSpan("a"));
+
+    [Theory]
+    [InlineData("0 s")]
+    [InlineData("50 ms")]
+    [InlineData("59 s")]
+    [InlineData("1 min")]
+    [InlineData("1 h 30 min")]
+    [InlineData("365 d 1 h")]
+    public void A_duration_is_written_as_it_can_be_read(string text) =>
+        Assert.Equal(text, Durations.Format(Durations.Parse(text)!.Value));
 
     [Fact]
     public void Infinite_is_a_duration_where_the_caller_allows_it()

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Hocon;
 
 namespace MeshNet.Cli.Clients;
 
@@ -49,7 +50,7 @@ public static class ClientCommands
                 parsed.GetValue(name)!,
                 [.. parsed.GetValue(networks)!.SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))],
                 parsed.GetValue(publicKey) ?? secret!.Public,
-                parsed.GetValue(ttl) is { } text ? (int)CliDuration.Parse(ttl.Name, text).TotalSeconds : 0,
+                parsed.GetValue(ttl) is { } text ? (int)DurationOption.Parse(ttl.Name, text).TotalSeconds : 0,
                 parsed.GetValue(endpoint) ?? "");
             using DaemonClient daemon = context.Connect(parsed);
             ClientConfiguration added = await daemon.PostAsync(
@@ -137,10 +138,10 @@ public static class ClientCommands
         client.Node,
         string.Join(", ", client.Networks),
         string.Join(", ", client.Addresses),
-        client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{CliDuration.Format(DateTime.UtcNow - last)} ago" : "never",
+        client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{Durations.Format(DateTime.UtcNow - last)} ago" : "never",
         Bytes(client.Traffic?.ReceivedBytes),
         Bytes(client.Traffic?.SentBytes),
-        client.Expires is { } end ? $"in {CliDuration.Format(end - DateTime.UtcNow)}" : "never",
+        client.Expires is { } end ? $"in {Durations.Format(end - DateTime.UtcNow)}" : "never",
     ];
 
     private static string Bytes(long? bytes) => bytes switch

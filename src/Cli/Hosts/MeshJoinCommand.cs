@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MeshNet.Cli.Keys;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Hocon;
 
 namespace MeshNet.Cli.Hosts;
 
@@ -33,8 +34,8 @@ internal static class MeshJoinCommand
         {
             // In 'join --wait HOST' the parser takes the host for the option's value.
             string? value = parsed.GetValue(wait);
-            bool isLimit = value is not null && CliDuration.IsMeant(value);
-            TimeSpan limit = isLimit ? CliDuration.Parse(wait.Name, value!) : parsed.GetResult(wait) is null ? TimeSpan.Zero : TimeSpan.MaxValue;
+            bool isLimit = value is not null && Durations.Parse(value) is not null;
+            TimeSpan limit = isLimit ? DurationOption.Parse(wait.Name, value!) : parsed.GetResult(wait) is null ? TimeSpan.Zero : TimeSpan.MaxValue;
             string hosts = string.Join(' ', (parsed.GetValue(addresses) ?? []).Prepend(isLimit ? null : value).OfType<string>());
             using DaemonClient daemon = context.Connect(parsed);
             bool needsToken = token.IsGiven(parsed) || !await IsMemberAsync(daemon, cancellation).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Hocon;
 
 namespace MeshNet.Cli.Hosts;
 
@@ -111,7 +112,7 @@ public static class NodeListCommand
                 node.Vtep,
                 node.Endpoints.ToString(CultureInfo.InvariantCulture),
                 node.Version,
-                node.Vitals is { } up ? Uptime(TimeSpan.FromSeconds(up.UptimeSeconds)) : "-",
+                node.Vitals is { } up ? Durations.Format(TimeSpan.FromSeconds(up.UptimeSeconds)) : "-",
                 node.Vitals is { } memory ? string.Create(CultureInfo.InvariantCulture, $"{memory.MemoryBytes / 1_000_000} MB") : "-",
                 node.Vitals is { } clock ? string.Create(CultureInfo.InvariantCulture, $"{clock.ClockAheadMilliseconds / 1000.0:+0.0;-0.0;0} s") : "-",
                 NodeOverview.PathOf(node),
@@ -139,18 +140,6 @@ public static class NodeListCommand
             output.WriteLine(removal.Describe());
         }
     }
-
-    /// <summary>The two largest units.</summary>
-    private static string Uptime(TimeSpan time) => time switch
-    {
-        { Days: > 0 } => Two(time.Days, "d", time.Hours, "h"),
-        { Hours: > 0 } => Two(time.Hours, "h", time.Minutes, "min"),
-        _ => Two(time.Minutes, "min", time.Seconds, "s"),
-    };
-
-    private static string Two(int large, string largeUnit, int small, string smallUnit) => large == 0
-        ? string.Create(CultureInfo.InvariantCulture, $"{small} {smallUnit}")
-        : string.Create(CultureInfo.InvariantCulture, $"{large} {largeUnit} {small} {smallUnit}");
 }
 
 /// <summary><c>meshnet node rm</c>: takes hosts that are gone for good out of the mesh.</summary>

@@ -64,7 +64,7 @@ internal static class TokenCommands
         Command command = new("create", "Print a join command with an invitation, which expires and does not contain the mesh's key") { ttl, uses, context.Json };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
-            InvitationRequest request = new((int)CliDuration.Parse(ttl.Name, parsed.GetValue(ttl)!).TotalSeconds, parsed.GetValue(uses));
+            InvitationRequest request = new((int)DurationOption.Parse(ttl.Name, parsed.GetValue(ttl)!).TotalSeconds, parsed.GetValue(uses));
             using DaemonClient daemon = context.Connect(parsed);
             Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false);
             JoinLine line = LineOf(answer);

@@ -1,4 +1,5 @@
 using MeshNet.Contracts;
+using MeshNet.Hocon;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
@@ -84,7 +85,7 @@ public static class LabelSuggestion
     }
 
     private static string DurationOf(ContainerAccess container) => container.WatchedSeconds is { } seconds
-        ? $"{container.Container} for {CliDuration.Format(TimeSpan.FromSeconds(seconds))}"
+        ? $"{container.Container} for {Durations.Format(TimeSpan.FromSeconds(seconds))}"
         : $"{container.Container} for an unknown time";
 
     private static IEnumerable<string> SendersOf(ConnectionRow row) =>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MeshNet.Actors.Clients;
 using MeshNet.Actors.Driver;
+using MeshNet.Cli;
 using MeshNet.Cli.Clients;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -89,8 +90,8 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     private static AddClient Read(ClientRequest request) =>
         ClientText.Key(request.PublicKey) is not { } key
             ? throw ControlException.BadRequest("the public key is not a WireGuard key: give the 44 characters that 'wg pubkey' or the app shows")
-        : request.TtlSeconds < 0 || request.TtlSeconds > CliDuration.Max.TotalSeconds
-            ? throw ControlException.BadRequest($"a TTL of {request.TtlSeconds} s is out of range: give up to {CliDuration.Max.TotalDays:0} days, or 0 for no expiry")
+        : request.TtlSeconds < 0 || request.TtlSeconds > DurationOption.Max.TotalSeconds
+            ? throw ControlException.BadRequest($"a TTL of {request.TtlSeconds} s is out of range: give up to {DurationOption.Max.TotalDays:0} days, or 0 for no expiry")
         : request.Networks.IsDefault || request.Networks.Any(network => network is null)
             ? throw ControlException.BadRequest("a network is null: send their names as strings")
         : new(

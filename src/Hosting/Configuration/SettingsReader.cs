@@ -66,13 +66,14 @@ internal sealed class SettingsReader
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max)
     {
         TimeSpan value = _config.GetTimeSpan(Path(key), allowInfinite: false);
-        // HOCON reads a bare 30 as 30 ms, but users usually mean seconds.
-        if (value != TimeSpan.Zero && char.IsAsciiDigit(Text(key)[^1]))
+        if (value != TimeSpan.Zero && !Durations.HasUnit(Text(key)))
         {
             throw Refuse(key, "given with its unit, such as 500ms, 2s or 1h");
         }
 
-        return value >= min && value <= max ? value : throw Refuse(key, $"{DurationText.Of(min)} to {DurationText.Of(max)}");
+        return value >= min && value <= max
+            ? value
+            : throw Refuse(key, $"{Durations.Format(min)} to {Durations.Format(max)}");
     }
 
     /// <summary>A path that does not depend on where the daemon was started.</summary>
@@ -163,22 +164,5 @@ internal sealed class SettingsReader
         return _config.GetValue(path) is null
             ? throw new HoconException($"reference.conf does not define {path}")
             : path;
-    }
-}
-
-/// <summary>Writes a duration the way a configuration does.</summary>
-internal static class DurationText
-{
-    public static string Of(TimeSpan duration)
-    {
-        (double Amount, string Unit) written = duration switch
-        {
-            { TotalDays: >= 1 } => (duration.TotalDays, "d"),
-            { TotalHours: >= 1 } => (duration.TotalHours, "h"),
-            { TotalMinutes: >= 1 } => (duration.TotalMinutes, "m"),
-            { TotalSeconds: >= 1 } => (duration.TotalSeconds, "s"),
-            _ => (duration.TotalMilliseconds, "ms"),
-        };
-        return string.Create(CultureInfo.InvariantCulture, $"{written.Amount:0.###}{written.Unit}");
     }
 }

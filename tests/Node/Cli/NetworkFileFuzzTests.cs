@@ -1,4 +1,5 @@
 using System.Text;
+using MeshNet.Cli;
 using MeshNet.Cli.Networks;
 using MeshNet.Contracts;
 using MeshNet.Testing;
@@ -16,7 +17,7 @@ public sealed class NetworkFileFuzzTests
         {
             Fuzz.Takes<CliException>(Fuzz.Damage(random, sound), bytes => Assert.All(
                 NetworkFile.Parse(Encoding.UTF8.GetString(bytes), "file"), network => Assert.DoesNotContain("", NetworkFile.Differences(network, row))));
-            Fuzz.Takes<CliException>(Fuzz.Damage(random, "1h30m"u8), bytes => CliDuration.Parse("--wait", Encoding.UTF8.GetString(bytes)));
+            Fuzz.Takes<CliException>(Fuzz.Damage(random, "1h30m"u8), bytes => DurationOption.Parse("--wait", Encoding.UTF8.GetString(bytes)));
         }
     }
 }
