@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using MeshNet.Actors.Dns;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Dns;
@@ -54,7 +55,7 @@ internal sealed class NameServer : INameServer
 
     private NameServer(NetworkNamespace @namespace, NameSandbox sandbox, SandboxServers servers, NameTable table, SharedParts shared)
     {
-        (NameServerSettings settings, NameCounters counters, UpstreamForwarder upstreams, ConcurrencyLimit connections, _, _handover) = shared;
+        (NameServerSettings settings, NameCounters counters, UpstreamForwarder upstreams, RateLimiter connections, _, _handover) = shared;
         _shared = shared;
         _sandbox = sandbox;
         _namespace = @namespace;

@@ -34,7 +34,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     {
         _settings = settings;
         _upstreams = new UpstreamForwarder(settings);
-        _shared = new(settings, _counters, _upstreams, new(settings.ConnectionsMax), _loop, handover);
+        _shared = new(settings, _counters, _upstreams, Limiter.Of(settings.ConnectionsMax), _loop, handover);
         using (NetworkNamespace own = NetworkNamespace.OpenCurrent())
         {
             _ownInode = own.Inode;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Threading.RateLimiting;
 using MeshNet.Actors.Dns;
 using MeshNet.Protocol.Dns;
 
@@ -19,8 +20,8 @@ internal sealed partial class SandboxResolver(
     [ThreadStatic]
     private static char[]? s_name;
 
-    private readonly ConcurrencyLimit _forwards = new(settings.ForwardsPerSandboxMax);
-    private readonly ConcurrencyLimit _waits = new(settings.ForwardsPerSandboxMax);
+    private readonly RateLimiter _forwards = Limiter.Of(settings.ForwardsPerSandboxMax);
+    private readonly RateLimiter _waits = Limiter.Of(settings.ForwardsPerSandboxMax);
     private volatile NameTable _table = table;
     private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -137,11 +138,12 @@ internal sealed partial class SandboxResolver(
     /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
     private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
     {
-        if ((_table.IsUndecided(question.Name) || _table.Find(question).IsEarly) && _waits.TryEnter())
+        bool isStarting = _table.IsUndecided(question.Name) || _table.Find(question).IsEarly;
+        using RateLimitLease? slot = isStarting ? _waits.AttemptAcquire() : null;
+        if (slot is { IsAcquired: true })
         {
             await WaitForReportAsync(table => table.IsUndecided(question.Name)).ConfigureAwait(false);
             await WaitWhileAsync(table => table.Find(question).IsEarly, Task.Delay(settings.StartWait, stopping)).ConfigureAwait(false);
-            _waits.Leave();
         }
 
         return _table.Find(question);
@@ -162,7 +164,8 @@ internal sealed partial class SandboxResolver(
     private async Task<byte[]> AskElsewhereAsync(
         byte[] message, DnsQuestion question, DnsTransport transport, long since, bool isDiagnosis)
     {
-        if (upstreams is null || !_forwards.TryEnter())
+        using RateLimitLease slot = _forwards.AttemptAcquire();
+        if (upstreams is null || !slot.IsAcquired)
         {
             counters.Refused(since);
             return Failure(message, DnsResponseCode.Refused);
@@ -216,10 +219,6 @@ internal sealed partial class SandboxResolver(
             // The host is out of descriptors, memory or time, or the sandbox is being removed; the client retries.
             counters.Failed(since);
             return Failure(message, DnsResponseCode.ServerFailure);
-        }
-        finally
-        {
-            _forwards.Leave();
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using MeshNet.Actors.Dns;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
@@ -8,7 +9,7 @@ namespace MeshNet.Dns;
 /// <param name="Connections">Limits their total TCP connections.</param>
 /// <param name="Handover">Null if sockets are closed with their server.</param>
 public sealed record SharedParts(
-    NameServerSettings Settings, NameCounters Counters, UpstreamForwarder Upstreams, ConcurrencyLimit Connections, DatagramLoop Loop,
+    NameServerSettings Settings, NameCounters Counters, UpstreamForwarder Upstreams, RateLimiter Connections, DatagramLoop Loop,
     SocketHandover? Handover = null)
 {
     /// <summary>Called with the path of a sandbox in which rules are missing.</summary>

@@ -1,16 +1,18 @@
 using System.Buffers;
+using System.Threading.RateLimiting;
 using MeshNet.Linux.Host;
 
 namespace MeshNet.Dns;
 
 /// <summary>Serves DNS over TCP: a bounded number of connections, each one's queries answered in order.</summary>
 internal sealed class StreamService(
-    Socket listener, SandboxResolver resolver, NameServerSettings settings, NameCounters counters, ConcurrencyLimit ofAllSandboxes, CancellationToken stopping)
+    Socket listener, SandboxResolver resolver, NameServerSettings settings, NameCounters counters, RateLimiter ofAllSandboxes, CancellationToken stopping)
 {
     /// <summary>Delay before the next accept after the host ran out of descriptors or memory.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrencyLimit _connections = new(settings.ConnectionsPerSandboxMax, ofAllSandboxes);
+    private readonly RateLimiter _connections =
+        RateLimiter.CreateChained(Limiter.Of(settings.ConnectionsPerSandboxMax), ofAllSandboxes);
 
     /// <summary>Runs until the server stops.</summary>
     public async Task RunAsync()
@@ -33,7 +35,8 @@ internal sealed class StreamService(
     private async Task ServeAsync(Socket client)
     {
         await using NetworkStream stream = new(client, ownsSocket: true);
-        if (!_connections.TryEnter())
+        using RateLimitLease slot = _connections.AttemptAcquire();
+        if (!slot.IsAcquired)
         {
             counters.Refused();
             return;
@@ -58,10 +61,6 @@ internal sealed class StreamService(
         catch (Exception exception) when (exception is IOException or OperationCanceledException or ObjectDisposedException)
         {
             // The client disconnected or timed out, or the server is stopping: just close the connection.
-        }
-        finally
-        {
-            _connections.Leave();
         }
     }
 

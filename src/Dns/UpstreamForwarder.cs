@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Threading.RateLimiting;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
@@ -15,7 +16,7 @@ public sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
     private const int ReplyBytesMax = 8192;
 
     private readonly HostNameServers _servers = new(settings);
-    private readonly ConcurrencyLimit _concurrencyLimit = new(settings.UpstreamQueriesMax);
+    private readonly RateLimiter _queries = Limiter.Of(settings.UpstreamQueriesMax);
 
     public void Use(IReadOnlyList<IPEndPoint> servers) => _servers.Use(servers);
 
@@ -28,36 +29,30 @@ public sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
     public async Task<byte[]?> AskAsync(
         IEnumerable<IPEndPoint> servers, Func<AddressFamily, SocketType, Socket> open, byte[] query, DnsTransport transport, CancellationToken cancellation)
     {
-        if (!_concurrencyLimit.TryEnter())
+        using RateLimitLease slot = _queries.AttemptAcquire();
+        if (!slot.IsAcquired)
         {
             return null;
         }
 
-        try
+        byte[]? failure = null;
+        foreach (IPEndPoint server in servers.Take(ServersMax))
         {
-            byte[]? failure = null;
-            foreach (IPEndPoint server in servers.Take(ServersMax))
+            byte[]? reply = await AskOneAsync(server, open, query, transport, cancellation).ConfigureAwait(false);
+            if (reply is null)
             {
-                byte[]? reply = await AskOneAsync(server, open, query, transport, cancellation).ConfigureAwait(false);
-                if (reply is null)
-                {
-                    continue;
-                }
-
-                if (DnsHeader.TryRead(reply, out DnsHeader header) && !DnsReply.IsFailure(header.ResponseCode))
-                {
-                    return reply;
-                }
-
-                failure = reply;
+                continue;
             }
 
-            return failure;
+            if (DnsHeader.TryRead(reply, out DnsHeader header) && !DnsReply.IsFailure(header.ResponseCode))
+            {
+                return reply;
+            }
+
+            failure = reply;
         }
-        finally
-        {
-            _concurrencyLimit.Leave();
-        }
+
+        return failure;
     }
 
     private async Task<byte[]?> AskOneAsync(

@@ -20,7 +20,7 @@ public static partial class Durations
         (TimeSpan.TicksPerHour, "h hour hours"),
         (TimeSpan.TicksPerDay, "d day days"));
 
-    /// <param name="text">Such as <c>500ms</c>, <c>0.5m</c>, <c>2 hours</c>, <c>1h30m</c>, or <c>250</c> for ms.</param>
+    /// <param name="text">Such as <c>0.5m</c>, <c>2 hours</c> or <c>1h30m</c>. A number alone is in ms.</param>
     /// <returns>Null when the text is not a duration, or too long for a <see cref="TimeSpan"/>.</returns>
     public static TimeSpan? Parse(string text)
     {

@@ -1,6 +1,9 @@
 namespace MeshNet.Actors.Transport;
 
-/// <summary>Rate-limits rejects: enough to diagnose a mistyped token, too few to reflect a flood.</summary>
+/// <summary>
+/// Rate-limits rejects: enough to diagnose a mistyped token, too few to reflect a flood. The framework's limiters read
+/// the real clock, so they cannot run in the simulator.
+/// </summary>
 internal sealed class RejectLimiter
 {
     private const int PerSecond = 10;

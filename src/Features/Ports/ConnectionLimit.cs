@@ -1,3 +1,5 @@
+using System.Threading.RateLimiting;
+using MeshNet.Dns;
 using MeshNet.Hosting.Service;
 
 namespace MeshNet.Features.Ports;
@@ -5,25 +7,16 @@ namespace MeshNet.Features.Ports;
 /// <summary>Limits the TCP connections and UDP sessions that the daemon proxies, across all ports.</summary>
 internal static class ConnectionLimit
 {
-    private static int s_taken;
-    private static long s_refused;
+    private static long s_reported;
 
-    public static int Max => DescriptorBudget.Current.IngressConnections;
+    public static int Max { get; } = DescriptorBudget.Current.IngressConnections;
 
-    public static bool TryEnter()
-    {
-        if (Interlocked.Increment(ref s_taken) <= Max)
-        {
-            return true;
-        }
-
-        Leave();
-        Interlocked.Increment(ref s_refused);
-        return false;
-    }
-
-    public static void Leave() => Interlocked.Decrement(ref s_taken);
+    public static RateLimiter Slots { get; } = Limiter.Of(Max);
 
     /// <summary>The number refused since the last call.</summary>
-    public static long TakeRefused() => Interlocked.Exchange(ref s_refused, 0);
+    public static long TakeRefused()
+    {
+        long refused = Slots.GetStatistics()!.TotalFailedLeases;
+        return refused - Interlocked.Exchange(ref s_reported, refused);
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Threading.RateLimiting;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
@@ -75,20 +76,20 @@ internal sealed class DatagramRelay(
             known.Dispose();
         }
 
-        if (targets.Length == 0 || !ConnectionLimit.TryEnter())
+        if (targets.Length == 0 || ConnectionLimit.Slots.AttemptAcquire() is not { IsAcquired: true } slot)
         {
             return null;
         }
 
         IngressTarget target = Random.Shared.GetItems([.. targets.SelectMany(one => Enumerable.Repeat(one, one.Members))], 1)[0];
-        Session session = Open(client.Address, target);
+        Session session = Open(client.Address, target, slot);
         _sessions[(client, local)] = session;
-        AnswerAsync(session, client, local).Observe("an ingress UDP session");
+        AnswerAsync(session, client, local, slot).Observe("an ingress UDP session");
         return session;
     }
 
-    /// <summary>The caller has taken a connection slot for it, which is given back if this fails.</summary>
-    private Session Open(IPAddress client, IngressTarget target)
+    /// <param name="slot">Given back if this fails.</param>
+    private Session Open(IPAddress client, IngressTarget target, RateLimitLease slot)
     {
         Socket? socket = null;
         try
@@ -103,12 +104,12 @@ internal sealed class DatagramRelay(
         catch
         {
             socket?.Dispose();
-            ConnectionLimit.Leave();
+            slot.Dispose();
             throw;
         }
     }
 
-    private async Task AnswerAsync(Session session, IPEndPoint client, IPAddress local)
+    private async Task AnswerAsync(Session session, IPEndPoint client, IPAddress local, RateLimitLease slot)
     {
         byte[] answer = new byte[DatagramBytes];
         try
@@ -134,7 +135,7 @@ internal sealed class DatagramRelay(
         {
             _sessions.TryRemove(KeyValuePair.Create((client, local), session));
             session.Dispose();
-            ConnectionLimit.Leave();
+            slot.Dispose();
         }
     }
 

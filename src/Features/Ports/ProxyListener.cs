@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
@@ -163,36 +164,23 @@ internal sealed class ProxyListener : IDisposable
                 continue;
             }
 
-            if (ConnectionLimit.TryEnter())
-            {
-                ProxyAsync(client).Observe("an ingress connection");
-            }
-            else
-            {
-                Refuse(client);
-            }
+            ProxyAsync(client).Observe("an ingress connection");
         }
     }
 
     private async Task ProxyAsync(Socket client)
     {
-        try
+        using RateLimitLease slot = ConnectionLimit.Slots.AttemptAcquire();
+        using Socket? server = slot.IsAcquired ? await ConnectAsync(client).ConfigureAwait(false) : null;
+        if (server is null)
         {
-            using Socket? server = await ConnectAsync(client).ConfigureAwait(false);
-            if (server is null)
-            {
-                Refuse(client);
-                return;
-            }
-
-            using (client)
-            {
-                await SocketRelay.RunAsync(client, server).ConfigureAwait(false);
-            }
+            Refuse(client);
+            return;
         }
-        finally
+
+        using (client)
         {
-            ConnectionLimit.Leave();
+            await SocketRelay.RunAsync(client, server).ConfigureAwait(false);
         }
     }
 

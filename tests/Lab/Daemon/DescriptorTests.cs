@@ -18,9 +18,12 @@ public sealed class DescriptorTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(limits[1], limits[0]);
 
         List<Socket> flood = [];
-        _ = (await Node1.Exec("sh", "-c", $"prlimit {Daemon} --nofile=1024:")).Output;
+        _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
+        string[] start = [Path.Combine(DockerLab.RepositoryRoot(), "lab", "start"), "--prefix", Lab.Prefix];
+        _ = (await Command.Run("prlimit", ["--nofile=1024", .. start, "1", LabHost.MeshNetDaemon])).Output;
         try
         {
+            await Eventually.Prints("the port is back", () => Node1.Exec("redis-cli", "ping"), said => said == "PONG");
             while (flood.Count < 600)
             {
                 flood.Add(await NamespaceSocket.OpenTcp(Node1.NetworkNamespace));
@@ -34,12 +37,11 @@ public sealed class DescriptorTests(DockerLab lab) : LabTest(lab)
         finally
         {
             flood.ForEach(socket => socket.Dispose());
-            _ = (await Node1.Exec("sh", "-c", $"prlimit {Daemon} --nofile={limits[0]}:")).Output;
-        }
 
-        // The problem outlasts the flood, and the next test expects none.
-        _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
-        _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
+            // The limit and its problem outlast the flood, and the next test expects neither.
+            _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
+            _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
+        }
     }
 
     /// <summary>The reset of a connection above the bound may arrive before the connect has returned.</summary>

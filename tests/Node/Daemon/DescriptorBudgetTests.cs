@@ -1,4 +1,3 @@
-using MeshNet.Dns;
 using MeshNet.Hosting.Service;
 
 namespace MeshNet.Node.Tests.Daemon;
@@ -23,16 +22,5 @@ public sealed class DescriptorBudgetTests
     {
         Assert.Null(new DescriptorBudget(1000).Problem(open: 899));
         Assert.Contains("LimitNOFILE=", new DescriptorBudget(1000).Problem(open: 900)?.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Sandboxes_share_one_bound()
-    {
-        ConcurrencyLimit all = new(1);
-        (ConcurrencyLimit first, ConcurrencyLimit second) = (new(1, all), new(1, all));
-        Assert.True(first.TryEnter());
-        Assert.False(second.TryEnter());
-        first.Leave();
-        Assert.True(second.TryEnter());
     }
 }

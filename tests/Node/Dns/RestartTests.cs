@@ -48,7 +48,7 @@ public sealed class RestartTests : IDisposable
             NetworkNamespace.Open(_sandbox.Path),
             new NameSandbox(_sandbox.Path, EngineResolver: true, ResolverFile: null),
             TestTables.Demo(),
-            new(s_settings, new NameCounters(), new UpstreamForwarder(s_settings), new ConcurrencyLimit(1), loop));
+            new(s_settings, new NameCounters(), new UpstreamForwarder(s_settings), Limiter.Of(1), loop));
 
         Assert.True(Eventually.Holds(() => Lookup(kept, "web") == "172.18.0.9"));
         server.Beat();

@@ -111,13 +111,16 @@ public sealed class SandboxBoundsTests : IDisposable
         Assert.Equal(1, servers.Counts.Failed);
     }
 
-    [PrivilegedFact]
-    public async Task Connections_over_the_bound_are_closed_and_idle_ones_too()
+    [PrivilegedTheory]
+    [InlineData(1, 8)]
+    [InlineData(8, 1)]
+    public async Task Connections_over_either_bound_are_closed_and_idle_ones_too(int ofSandbox, int ofAll)
     {
         _sandbox.Appear();
         await using NameServers servers = new(new NameServerSettings
         {
-            ConnectionsPerSandboxMax = 1,
+            ConnectionsPerSandboxMax = ofSandbox,
+            ConnectionsMax = ofAll,
             ConnectionIdle = TimeSpan.FromMilliseconds(300),
         });
         await servers.StartAsync(Place() with { EngineResolver = false }, TestTables.Demo(), default);

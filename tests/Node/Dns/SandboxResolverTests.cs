@@ -129,12 +129,13 @@ public sealed class SandboxResolverTests
     }
 
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(Timeout.Infinite, 0)]
+    [InlineData(1, 2)]
+    [InlineData(Timeout.Infinite, 1)]
     public async Task An_address_is_answered_early_when_the_start_takes_long_or_too_many_wait(int milliseconds, int places)
     {
         NameServerSettings settings = new() { StartWait = TimeSpan.FromMilliseconds(milliseconds), ForwardsPerSandboxMax = places };
         SandboxResolver resolver = Resolver(TestTables.Demo(health: EndpointHealth.Joining), settings, new());
+        _ = resolver.ForwardAsync(Query("web"), DnsTransport.Datagram);
 
         Assert.Equal([10, 50, 0, 5], (await resolver.ForwardAsync(Query("web"), DnsTransport.Datagram))[^4..]);
     }
