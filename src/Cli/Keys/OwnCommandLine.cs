@@ -9,19 +9,17 @@ public static class OwnCommandLine
     private const string Memory = "/proc/self/mem";
     private const string Arguments = "/proc/self/cmdline";
 
-    /// <summary>The index of arg_start in /proc/self/stat, from 0 after the process's name; arg_end is next (proc(5): 48 and 49).</summary>
-    private const int StartField = 45;
-
     /// <summary>Overwrites <paramref name="secret"/> wherever an argument equals or ends in it.</summary>
     /// <exception cref="IOException">The process's memory cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">The kernel denies access to it.</exception>
     public static void Hide(string secret)
     {
         byte[] wanted = Encoding.UTF8.GetBytes(secret + '\0');
-        // The name may hold blanks and brackets; what follows its last bracket holds none.
-        string[] fields = File.ReadAllText(Statistics).Split(')')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        long start = long.Parse(fields[StartField], CultureInfo.InvariantCulture);
-        long end = long.Parse(fields[StartField + 1], CultureInfo.InvariantCulture);
+        if (new ProcessStat(File.ReadAllText(Statistics)) is not { ArgumentsStart: { } start, ArgumentsEnd: { } end })
+        {
+            throw new IOException($"{Statistics} does not say where the arguments are");
+        }
+
         using FileStream memory = new(Memory, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
         byte[] arguments = new byte[end - start];
         memory.Position = start;

@@ -13,10 +13,6 @@ public sealed partial class CgroupProcesses
     /// <summary>runc's second stage is already in the new namespace but exits at once; its child is the container's process.</summary>
     private const string PassingStage = "runc:[1:CHILD]";
 
-    /// <summary>PF_FORKNOEXEC, and the index of the flags in /proc/PID/stat, from 0 after the process's name (proc(5): field 9).</summary>
-    private const uint ForkedWithoutExec = 0x40;
-    private const int FlagsField = 6;
-
     /// <summary>Any v1 hierarchy would do; every runtime uses the first of these.</summary>
     private static readonly string[] Hierarchies = ["devices", "pids", "cpu", "memory", "systemd"];
 
@@ -62,7 +58,7 @@ public sealed partial class CgroupProcesses
     public async Task<ImmutableArray<string>> FindMountedAsync(ImmutableArray<string> containerIds, CancellationToken cancellationToken)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        string[] mounts = Lines(Path.Combine(_options.ProcRoot, "self", "mountinfo"));
+        Mount[] mounts = [.. Mount.Parse(Lines(Path.Combine(_options.ProcRoot, "self", "mountinfo")))];
         return [.. MountedRoots.Find(mounts, containerIds).OrderBy(PlaceOf)];
 
         int PlaceOf(string id) => ProcessIn(Guess(id), id) is > 0 and var process
@@ -76,17 +72,17 @@ public sealed partial class CgroupProcesses
     public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints)
     {
         string directory = Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture));
-        return MountPoints.OnDisks(Lines(Path.Combine(directory, "mountinfo")))
+        return Mount.Parse(Lines(Path.Combine(directory, "mountinfo")))
+            .Where(mount => mount.IsOnDisk)
+            .Select(mount => mount.Point)
             .Intersect(mountPoints.Select(Path.TrimEndingDirectorySeparator))
             .Any(path => Directory.Exists($"{directory}/root{path}"));
     }
 
     /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>
     public bool HasExecuted(int process) =>
-        // The name may hold blanks, brackets and newlines; what follows its last bracket holds none.
         Lines(Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture), "stat")) is [.., var line]
-        && uint.TryParse(line.Split(')')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries).ElementAtOrDefault(FlagsField), CultureInfo.InvariantCulture, out uint flags)
-        && (flags & ForkedWithoutExec) == 0;
+        && new ProcessStat(line).HasExecuted;
 
     private string? Guess(string containerId)
     {

@@ -1,3 +1,5 @@
+using MeshNet.Linux.Host;
+
 namespace MeshNet.Docker.Engine;
 
 /// <summary>
@@ -6,19 +8,16 @@ namespace MeshNet.Docker.Engine;
 /// </summary>
 internal static class MountedRoots
 {
-    private const int RootField = 3;
-    private const int MountPointField = 4;
     private const string Merged = "merged";
 
     /// <summary>Filters out containers that are not mounted, provided that the engine's mounts are visible.</summary>
-    /// <param name="mounts">Lines of <c>mountinfo</c>.</param>
     /// <returns>In the order in which they were mounted.</returns>
-    public static ImmutableArray<string> Find(IReadOnlyList<string> mounts, ImmutableArray<string> containerIds)
+    public static ImmutableArray<string> Find(IReadOnlyList<Mount> mounts, ImmutableArray<string> containerIds)
     {
         Dictionary<string, int> mounted = new(StringComparer.Ordinal);
         SortedSet<string> databases = new(StringComparer.Ordinal);
         SortedSet<string> roots = new(StringComparer.Ordinal);
-        foreach (string[] point in mounts.Select(line => line.Split(' ').ElementAtOrDefault(MountPointField)?.Split('/') ?? []))
+        foreach (string[] point in mounts.Select(one => one.Point.Split('/')))
         {
             if (point is [.., var driver, var mount, Merged])
             {
@@ -45,8 +44,8 @@ internal static class MountedRoots
     /// <summary>Docker 28 mounts a container's network namespace just before it requests the address.</summary>
     /// <param name="name">Such as <c>net:[4026532001]</c>.</param>
     /// <returns>Its place among the mounts; after all of them if it is not mounted.</returns>
-    public static int PlaceOfNamespace(IReadOnlyList<string> mounts, string name) =>
-        mounts.TakeWhile(line => line.Split(' ').ElementAtOrDefault(RootField) != name).Count();
+    public static int PlaceOfNamespace(IReadOnlyList<Mount> mounts, string name) =>
+        mounts.TakeWhile(mount => mount.Root != name).Count();
 
     private static string? MountOf(string file)
     {

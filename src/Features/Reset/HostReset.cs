@@ -57,7 +57,7 @@ public sealed class HostReset(OverlayHost overlays, GatewayHost gateway, IEnumer
         }
 
         bool isLink = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path)).LinkTarget is not null;
-        if (!isLink && !MountPoints.Contains(path))
+        if (!isLink && !Mount.IsAt(path))
         {
             Directory.Delete(path);
             _removed.Add($"removed {path}");

@@ -73,8 +73,8 @@ public sealed partial record RuntimeSpec(string? OciVersion, RuntimeSpec.HookLis
                 return isBundle ? $"/proc/{process}/cwd" : null;
             }
 
-            // The process's name may hold brackets. The state and the parent follow the last one.
-            process = File.ReadAllText($"/proc/{process}/stat").Split(')')[^1].Split(' ')[2];
+            ProcessStat stat = new(File.ReadAllText($"/proc/{process}/stat"));
+            process = $"{stat.Parent ?? 0}";
         }
 
         return null;

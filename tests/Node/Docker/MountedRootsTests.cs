@@ -1,4 +1,5 @@
 using MeshNet.Docker.Engine;
+using MeshNet.Linux.Host;
 
 namespace MeshNet.Node.Tests.Docker;
 
@@ -19,7 +20,7 @@ public sealed class MountedRootsTests : IDisposable
         Keep("overlay2", Web, "11aa");
         Keep("overlay2", Db, "22bb");
         Keep("overlay2", Stopped, "33cc");
-        string[] mounts = ["broken", Line("/proc"), Line($"{_root}/overlay2/22bb/merged"), Line($"{_root}/overlay2/11aa/merged")];
+        Mount[] mounts = [Line("/proc"), Line($"{_root}/overlay2/22bb/merged"), Line($"{_root}/overlay2/11aa/merged")];
         Assert.Equal<string[]>([Db, Web], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
     }
 
@@ -27,7 +28,7 @@ public sealed class MountedRootsTests : IDisposable
     public void Containerds_image_store_names_the_container_itself()
     {
         Directory.CreateDirectory($"{_root}/containers/{Stopped}");
-        string[] mounts = [Line($"{_root}/rootfs/overlayfs/{Db}"), Line($"{_root}/rootfs/overlayfs/{Web}")];
+        Mount[] mounts = [Line($"{_root}/rootfs/overlayfs/{Db}"), Line($"{_root}/rootfs/overlayfs/{Web}")];
         Assert.Equal<string[]>([Db, Web], [.. MountedRoots.Find(mounts, [Web, Db, Stopped])]);
     }
 
@@ -40,11 +41,11 @@ public sealed class MountedRootsTests : IDisposable
     [InlineData("net:[8]", 2)]
     public void A_namespace_that_is_not_mounted_comes_last(string name, int place)
     {
-        string[] mounts = [Line("/"), "40 35 0:4 net:[7] /run/docker/netns/ab rw - nsfs nsfs rw"];
+        Mount[] mounts = [Line("/"), new("net:[7]", "/run/docker/netns/ab", "nsfs")];
         Assert.Equal(place, MountedRoots.PlaceOfNamespace(mounts, name));
     }
 
-    private static string Line(string mountPoint) => $"36 35 0:32 / {mountPoint} rw,relatime shared:1 - overlay overlay rw";
+    private static Mount Line(string mountPoint) => new("/", mountPoint, "overlay");
 
     private void Keep(string driver, string container, string mount)
     {

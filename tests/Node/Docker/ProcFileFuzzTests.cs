@@ -4,7 +4,7 @@ using MeshNet.Testing;
 
 namespace MeshNet.Node.Tests.Docker;
 
-public sealed class MountPointsFuzzTests
+public sealed class ProcFileFuzzTests
 {
     private const string Sample = """
         1 0 0:50 / / rw,relatime - overlay overlay rw
@@ -17,7 +17,9 @@ public sealed class MountPointsFuzzTests
 
     [Fact]
     public void Only_the_hosts_own_disks_count() =>
-        Assert.Equal(["/my data", "/files"], MountPoints.OnDisks(Sample.Split('\n')));
+        Assert.Equal(
+            ["/my data", "/files"],
+            Mount.Parse(Sample.Split('\n')).Where(mount => mount.IsOnDisk).Select(mount => mount.Point));
 
     [Fact]
     public void A_damaged_line_is_read_or_skipped()
@@ -25,7 +27,18 @@ public sealed class MountPointsFuzzTests
         foreach (Random random in Fuzz.Rounds())
         {
             string[] lines = Encoding.UTF8.GetString(Fuzz.Damage(random, Encoding.UTF8.GetBytes(Sample))).Split('\n');
-            Assert.InRange(MountPoints.OnDisks(lines).Count(), 0, lines.Length);
+            Assert.InRange(Mount.Parse(lines).Count(), 0, lines.Length);
+        }
+    }
+
+    [Fact]
+    public void No_name_of_a_process_hides_its_fields()
+    {
+        foreach (Random random in Fuzz.Rounds())
+        {
+            string name = Encoding.UTF8.GetString(Fuzz.Damage(random, "a) S 1 (b"u8));
+            ProcessStat stat = new($"41 ({name}) S 7 41 41 0 -1 4194560\n");
+            Assert.Equal((7, true, null), (stat.Parent, stat.HasExecuted, stat.ArgumentsStart));
         }
     }
 }
