@@ -35,7 +35,7 @@ public sealed record ContainerAccess(
     /// <summary>The exit hosts that its new connections take, joined by commas; null for none.</summary>
     public string? ExitHosts { get; init; }
 
-    /// <summary>How its outbound traffic can avoid its list and the records; null if it cannot.</summary>
+    /// <summary>How its outbound traffic can avoid the records, or its list; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
     /// <summary>For how long it was watched while the daemon ran; null if that is not known.</summary>

@@ -49,9 +49,10 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
         Receive<RunningContainers>(OnRunning);
-        Receive<LocalContainers>(OnContainers);
+        Receive<LocalContainers>(containers => OnContainers(containers.WithUnattached()));
         Receive<ExitResolvers>(OnExits);
         Receive<ContainerJoining>(OnJoining);
+        Receive<ProcessHeld>(OnHeld);
         Receive<CheckHealth>(_ => OnCheckHealth());
         Receive<Drifted>(OnDrifted);
         Receive<Applied>(OnApplied);
@@ -215,6 +216,19 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         }
     }
 
+    /// <summary>If no server starts, the hold ends by its own timeout.</summary>
+    private void OnHeld(ProcessHeld held)
+    {
+        if (_sandboxes.Values.FirstOrDefault(one => one.Endpoints.ContainsKey(held.StandIn)) is not { } sandbox)
+        {
+            held.Process.Dispose();
+            return;
+        }
+
+        sandbox.Held = held.Process;
+        Advance(sandbox);
+    }
+
     private void OnServe(ServeSandbox asked)
     {
         if (!_containers.Sandboxes.TryGetValue(asked.Endpoint, out EndpointSandbox? request))
@@ -299,7 +313,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             }
         }
 
-        _problems.Report(_health.Problems(_sandboxes.Values, _running).Concat(new[] { _dnsRepairs.Notice, _virtualIpRepairs.Notice }.OfType<Problem>()));
+        Problem?[] repairs = [_dnsRepairs.Notice, _virtualIpRepairs.Notice];
+        _problems.Report(_health.Problems(_sandboxes.Values, _running, _containers).Concat(repairs.OfType<Problem>()));
     }
 
     /// <summary>Takes the engine's report on the sandbox's container.</summary>
@@ -389,6 +404,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
                 if (sandbox.Lookups is null || !Queue.IsRunning(path))
                 {
                     Answer(sandbox.AwaitingServer, Acknowledged.Instance);
+                    sandbox.Held?.Dispose();
+                    sandbox.Held = null;
                 }
 
                 break;

@@ -52,6 +52,9 @@ internal sealed class Sandbox(NameSandbox place)
 
     public List<IActorRef> AwaitingServer { get; } = [];
 
+    /// <summary>The process of a container without a mesh network, which waits for the server.</summary>
+    public IDisposable? Held { get; set; }
+
     public List<IActorRef> AwaitingRelease { get; } = [];
 
     public SandboxStatus Status => new(Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error);

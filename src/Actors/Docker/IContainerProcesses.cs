@@ -35,6 +35,10 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The container's file cannot be read.</exception>
     StoredContainer? ReadConfig(string engineRoot, string containerId);
 
+    /// <summary>The ids of all containers, running or not.</summary>
+    /// <exception cref="IOException">The engine's directory cannot be read.</exception>
+    ImmutableArray<string> ListConfigs(string engineRoot);
+
     /// <summary>Adds the container's own name to its hosts file, unless it is there.</summary>
     /// <exception cref="IOException">The container's file cannot be written.</exception>
     void AddHost(string engineRoot, string containerId, HostsEntry entry);
@@ -62,6 +66,9 @@ public interface IContainerProcesses
     /// </summary>
     bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints);
 }
+
+/// <summary>On the event stream, perhaps twice: the runtime is creating a container's process.</summary>
+public sealed record RuntimeStarting(string Id);
 
 /// <summary>A container's own line in its hosts file.</summary>
 /// <param name="Domainname">Empty for none.</param>

@@ -18,6 +18,14 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
     public ImmutableSortedDictionary<EndpointId, EndpointSandbox> Sandboxes { get; init; } =
         ImmutableSortedDictionary<EndpointId, EndpointSandbox>.Empty;
 
+    /// <summary>The running containers without a mesh network that have an egress list, or had one before.</summary>
+    public ImmutableArray<LocalContainer> Unattached { get; init; } = [];
+
+    /// <summary>DNS and egress lists know containers by their endpoints, so an unattached one gets this id.</summary>
+    public static EndpointId StandInOf(string containerId) => LabelEndpoint.Of(containerId, networkName: "");
+
+    public LocalContainers WithUnattached() => this with { All = [.. All, .. Unattached] };
+
     public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
 
     /// <returns>Null while it is not known; 0 if the container has none.</returns>
@@ -30,6 +38,13 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
 
 /// <summary>On the event stream: an actor that has just started asks for the next publication.</summary>
 public sealed record LocalContainersWanted;
+
+/// <summary>
+/// On the event stream, after the containers that have this process: it waits before its first instruction. The egress
+/// actor closes its interfaces. If it has a stand-in endpoint, the DNS actor then restricts its lookups.
+/// </summary>
+/// <param name="Process">The last of those actors disposes of it.</param>
+public sealed record ProcessHeld(StartingProcess Process, EndpointId StandIn);
 
 /// <param name="Id">Empty while it is not known.</param>
 /// <param name="Networks">That of each endpoint, in the order of their names.</param>
@@ -44,7 +59,10 @@ public sealed record LocalContainer(
     /// <summary>The egress lists of its networks.</summary>
     public ImmutableArray<(string Network, EgressList List)> NetworkLists { get; init; } = [];
 
-    /// <summary>Docker has not named the container, and it may be one that has the label of an egress list.</summary>
+    /// <summary>Its endpoints on routed networks.</summary>
+    public ImmutableArray<RoutedEndpoint> Routed { get; init; } = [];
+
+    /// <summary>Docker has not told the container's labels, and one of them may be an egress list.</summary>
     public bool IsUnidentified { get; init; }
 
     /// <summary>It joined all of its networks under this daemon, so no earlier one has written rules for it.</summary>
@@ -58,6 +76,12 @@ public sealed record LocalContainer(
 
     /// <summary>It may be about to get a link on a gateway bridge.</summary>
     public bool IsStarting { get; init; }
+
+    /// <summary>Docker is starting it, and may add interfaces that no join announces.</summary>
+    public bool IsSettling { get; init; }
+
+    /// <summary>It is only on Docker's default bridge, where it asks its DNS servers directly.</summary>
+    public bool LacksResolver { get; init; }
 
     public bool HasExited { get; init; }
 
@@ -86,6 +110,8 @@ public sealed record LocalContainer(
         Project = Labels?.Project ?? "",
     };
 }
+
+public sealed record RoutedEndpoint(NetworkId Network, MacAddress Mac, ImmutableArray<IPAddress> Addresses);
 
 /// <summary>The labels that concern a container's connections.</summary>
 public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Project)
@@ -125,6 +151,9 @@ public interface ISandboxReader : IBlockingAdapter
 
     /// <returns>The id of the container whose process is in the namespace; null if there is none.</returns>
     string? FindContainerId(string sandboxPath);
+
+    /// <summary>The engine's data root, which is needed before its API answers.</summary>
+    string FindEngineRoot();
 
     /// <param name="changed">Called from any thread when one of the host's links has changed; must not block.</param>
     IDisposable? WatchLinks(Action changed);

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Gossip;
-using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol.Egress;
 
@@ -26,7 +25,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private readonly BootLabels _stored;
     private readonly SavedSandboxes _saved;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ProblemReporter _problems = new(Context.System);
+    private readonly ContainerFiles _files;
+    private readonly ListedContainers _withLists;
     private readonly TrackedEndpoints _endpoints = new();
 
     /// <summary>The endpoints of each container whose process is being searched for, by container id.</summary>
@@ -39,6 +39,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private LocalContainers _current = LocalContainers.None;
     private IDisposable? _watch;
     private bool _hasChanged = true;
+    private string? _saveError;
     private uint _intervals;
 
     public LocalContainersActor(
@@ -49,6 +50,10 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         _processes = processes;
         _mesh = mesh;
         _stored = new(store);
+        _files = new(reader, processes, _log);
+        _withLists = new(reader, processes, _files, LabelsOf, _log);
+        Receive<RuntimeStarting>(starting => OnRuntimeStarting(starting.Id));
+        Receive<FoundListed>(OnFoundListed);
         Receive<MeshView>(OnView);
         Receive<ContainerJoining>(OnJoining);
         Receive<ContainerTable>(OnListed);
@@ -93,6 +98,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Context.System.EventStream.Subscribe<ContainerTable>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Context.System.EventStream.Subscribe<EngineEvent>(Self);
+        Context.System.EventStream.Subscribe<RuntimeStarting>(Self);
         Context.System.EventStream.Subscribe<LocalContainersWanted>(Self);
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
         _mesh.Tell(GetMeshView.Instance);
@@ -103,7 +109,6 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Context.System.EventStream.Unsubscribe(Self);
         _watch?.Dispose();
         _saved.ClearProblem();
-        _problems.Clear();
     }
 
     private void OnView(MeshView view)
@@ -122,10 +127,17 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             leaving.IsLeaving = true;
         }
 
+        if (joining is { Labels: null, Sandbox: not null })
+        {
+            _files.ReadAll(isKnown: container => LabelsOf(container) is not null);
+        }
+
         foreach (TrackedEndpoint endpoint in joining.Endpoints.Select(_endpoints.Find).OfType<TrackedEndpoint>())
         {
             if (joining.Sandbox is { } sandbox)
             {
+                // A namespace has one DNS server, which is known by its path.
+                sandbox = sandbox with { Path = FindServedPath(endpoint.ContainerId) ?? sandbox.Path };
                 bool hasOwnGateway = joining.UsesOwnGateway && !endpoint.Network.HasNatGateway;
                 _saved.Put(endpoint, sandbox with { HasOwnGateway = hasOwnGateway && sandbox.EngineResolver });
                 OnStarted(endpoint.ContainerId);
@@ -142,7 +154,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             {
                 SetLabels(endpoint, labels);
             }
-            else if (endpoint is { IsAnonymous: true, IsClosed: false } && _stored.HasPolicies)
+            else if (!endpoint.IsClosed && AwaitsPolicy(endpoint))
             {
                 endpoint.IsClosed = true;
                 _mesh.Tell(new RestrictEndpoint(endpoint.Id, Allow: []), ActorRefs.NoSender);
@@ -155,6 +167,21 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Sender.Tell(Acknowledged.Instance);
     }
 
+    private string? FindServedPath(string id) => _current.Unattached.Where(one => one.Id == id)
+        .Select(_withLists.FindSandbox)
+        .FirstOrDefault()?.SandboxPath;
+
+    private bool AwaitsList(TrackedEndpoint endpoint) => endpoint.IsAnonymous
+        ? _stored.HasLists || _files.HasList("")
+        : IsUntold(endpoint) && _files.HasList(endpoint.ContainerId);
+
+    private bool AwaitsPolicy(TrackedEndpoint endpoint) => endpoint.IsAnonymous
+        ? _stored.HasPolicies || _files.HasPolicy("")
+        : IsUntold(endpoint) && _files.HasPolicy(endpoint.ContainerId);
+
+    private bool IsUntold(TrackedEndpoint endpoint) =>
+        endpoint is { Labels: null, ContainerId.Length: > 0 } && LabelsOf(endpoint.ContainerId) is null;
+
     private void OnListed(ContainerTable listed)
     {
         _listed = listed;
@@ -164,8 +191,14 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         }
 
         _stored.KeepOnly(id => listed.MayHave(id) || _endpoints.All.Any(one => one.ContainerId == id));
+        _files.KeepOnly(id => LabelsOf(id) is null && (listed.MayHave(id) || MayBeRunning(id)));
+        Array.ForEach([.. listed.ById.Values.Where(one => one.Running)], Adopt);
+        _hasChanged |= !_current.Unattached.IsEmpty;
         Coalesce(Pass.Change);
     }
+
+    private bool MayBeRunning(string id) =>
+        _withLists.Has(id) || _endpoints.All.Any(one => one.IsAnonymous || one.ContainerId == id);
 
     /// <summary>
     /// When a container leaves a network, or joins another driver's, Docker may change its gateway link.
@@ -175,14 +208,66 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         if (happened.Kind == EngineEventKind.ContainerStarted)
         {
             OnStarted(happened.ContainerId);
+            OnListedStarted(happened.ContainerId);
         }
         else if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
-            && _current.All.Any(one => one.Id == happened.ContainerId && one.NeedsRules))
+            && _current.All.Concat(_current.Unattached).Any(one => one.Id == happened.ContainerId && one.NeedsRules))
         {
             bool isJoin = happened is { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver };
             _changing.Add(happened.ContainerId);
             Coalesce(isJoin ? Pass.Change : Pass.Resync);
         }
+    }
+
+    /// <summary>Docker adds the container's interfaces only after the hold, so it closes them in advance.</summary>
+    private void OnRuntimeStarting(string id)
+    {
+        if (_withLists.Begin(id, _listed.ById.GetValueOrDefault(id), _endpoints.View))
+        {
+            Await(
+                _processes.HoldAsync(id, CancellationToken.None),
+                process => new FoundListed(id, process),
+                failure => new FoundListed(id, new(0, failure.Message)));
+            PublishSoon();
+        }
+    }
+
+    private void OnListedStarted(string id)
+    {
+        _withLists.OnStarted(id);
+        if (_listed.ById.GetValueOrDefault(id) is { } row)
+        {
+            Adopt(row);
+        }
+
+        if (_withLists.Has(id))
+        {
+            Coalesce(Pass.Change);
+        }
+    }
+
+    private void Adopt(EngineContainer row)
+    {
+        if (!_endpoints.All.Any(one => one.ContainerId == row.Id) && _withLists.Adopt(row))
+        {
+            Await(
+                _processes.FindAsync(row.Id, CancellationToken.None),
+                process => new FoundListed(row.Id, new(process)),
+                failure => new FoundListed(row.Id, new(0, failure.Message)));
+        }
+    }
+
+    private void OnFoundListed(FoundListed found)
+    {
+        if (found.Process.Error.Length > 0)
+        {
+            _log.Warning("container {0}: its egress list may apply late: {1}", found.Id, found.Process.Error);
+        }
+
+        _withLists.OnFound(found.Id, found.Process.Id);
+        _hasChanged = true;
+        Refresh(Pass.Change);
+        Context.System.EventStream.Publish(new ProcessHeld(found.Process, LocalContainers.StandInOf(found.Id)));
     }
 
     /// <summary>A container that is attached by label may keep its endpoint through a restart.</summary>
@@ -200,7 +285,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void OnLinkChanged()
     {
-        if (IsUrgent)
+        if (IsUrgent || _withLists.IsAnySettling)
         {
             Coalesce(Pass.Change);
         }
@@ -254,7 +339,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         _changing.ExceptWith(changing);
         foreach (LocalContainer container in _current.All)
         {
-            bool isDue = pass == Pass.Change
+            bool isDue = _withLists.IsSettling(container.Id);
+            isDue |= pass == Pass.Change
                 ? (container.IsStarting && isUrgent) || (container.NeedsRules && container.Links is null)
                 : container.IsStarting || container.Links is null
                     || (container.NeedsRules && changing.Contains(container.Id))
@@ -273,12 +359,24 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
         ReadRestricted(pass);
         FindLabels();
+        bool readsAll = pass == Pass.Periodic && _intervals % IntervalsPerReading == 0;
+        if (_withLists.Refresh(_current, _listed, pass, id => readsAll || changing.Contains(id)))
+        {
+            _hasChanged = true;
+            FindLabels();
+        }
+
         SaveLabels();
         if (_hasChanged)
         {
             _hasChanged = false;
             _saved.KeepOnly(_endpoints);
-            Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All });
+            _endpoints.TakeEgressChanges(_current).ForEach(change => _mesh.Tell(change, ActorRefs.NoSender));
+            IEnumerable<KeyValuePair<EndpointId, EndpointSandbox>> standIns = _current.Unattached
+                .Select(_withLists.FindSandbox)
+                .OfType<EndpointSandbox>()
+                .Select(one => KeyValuePair.Create(one.Endpoint, one));
+            Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All.SetItems(standIns) });
             RecheckSoon();
         }
     }
@@ -318,15 +416,13 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void ApplyStoredPolicy(TrackedEndpoint endpoint)
     {
-        if (endpoint is { IsClosed: true, ContainerId.Length: > 0 })
+        if (endpoint is { IsClosed: true, ContainerId.Length: > 0 } && !AwaitsPolicy(endpoint))
         {
             endpoint.IsClosed = false;
-            RestrictEndpoint policy = new(
-                endpoint.Id,
-                _stored.Of(endpoint.ContainerId) is { } labels
-                    ? EffectiveLabels.PolicyOf(labels, endpoint.Network)
-                    : null);
-            _mesh.Tell(policy, ActorRefs.NoSender);
+            ImmutableArray<AllowRule>? policy = LabelsOf(endpoint.ContainerId) is { } labels
+                ? EffectiveLabels.PolicyOf(labels, endpoint.Network)
+                : null;
+            _mesh.Tell(new RestrictEndpoint(endpoint.Id, policy), ActorRefs.NoSender);
         }
     }
 
@@ -334,15 +430,17 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     {
         foreach (TrackedEndpoint endpoint in _endpoints.All.Where(one => one.Labels is null))
         {
-            string id = endpoint.ContainerId;
-            if ((_listed.ById.GetValueOrDefault(id)?.Labels ?? _stored.Of(id)) is { } labels)
+            if (LabelsOf(endpoint.ContainerId) is { } labels)
             {
                 SetLabels(endpoint, labels);
             }
         }
 
-        _current = _hasChanged ? _endpoints.ToContainers(_stored.HasLists) : _current;
+        _current = _hasChanged ? _withLists.AddTo(_endpoints.ToContainers(AwaitsList)) : _current;
     }
+
+    private ImmutableSortedDictionary<string, string>? LabelsOf(string id) =>
+        _listed.ById.GetValueOrDefault(id)?.Labels ?? _stored.Of(id);
 
     private void SetLabels(TrackedEndpoint endpoint, ImmutableSortedDictionary<string, string> labels)
     {
@@ -416,13 +514,21 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         try
         {
             _stored.Save();
-            _problems.Clear();
+            _saveError = null;
         }
         catch (StoreException failure)
         {
-            _problems.Report(EgressProblems.LabelsUnsaved.Raise("", failure.Message));
+            // After a boot, Docker's own files keep such containers closed until its API answers.
+            if (_saveError != failure.Message)
+            {
+                _log.Warning("containers' labels cannot be stored for the next boot: {0}", failure.Message);
+            }
+
+            _saveError = failure.Message;
         }
     }
+
+    private sealed record FoundListed(string Id, StartingProcess Process);
 
     private sealed record Found(string ContainerId, int ProcessId, string? Error);
 }

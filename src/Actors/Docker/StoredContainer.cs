@@ -5,6 +5,12 @@ namespace MeshNet.Actors.Docker;
 public sealed record StoredContainer(
     string Name, bool Running, string StartError, ValueArray<ConfiguredNetwork> Networks)
 {
+    /// <summary>It has the label of an egress list, perhaps misspelt.</summary>
+    public bool HasEgressLabel { get; init; }
+
+    /// <summary>It has the label of a policy, perhaps misspelt.</summary>
+    public bool HasAllowLabel { get; init; }
+
     public bool Has(string network) => Networks.Any(one => one.Name == network);
 }
 

@@ -16,11 +16,11 @@ internal sealed class TrackedEndpoints
 
     public TrackedEndpoint? Find(EndpointId id) => _own.GetValueOrDefault(id);
 
-    /// <param name="hasLists">Some container of this host, running or not, has the label of an egress list.</param>
-    public LocalContainers ToContainers(bool hasLists) => new(
+    /// <param name="awaitsList">Whether an endpoint's labels are not known, and may have an egress list.</param>
+    public LocalContainers ToContainers(Func<TrackedEndpoint, bool> awaitsList) => new(
     [
         .. All.GroupBy(one => one.ContainerId.Length > 0 ? one.ContainerId : one.SandboxPath ?? $"{one.Id}")
-            .Select(same => Merge([.. same.OrderBy(one => one.Network.Name, StringComparer.Ordinal)], hasLists)),
+            .Select(same => Merge([.. same.OrderBy(one => one.Network.Name, StringComparer.Ordinal)], awaitsList)),
     ]);
 
     /// <returns>Whether an endpoint of this host has changed. An older view is ignored.</returns>
@@ -55,13 +55,35 @@ internal sealed class TrackedEndpoints
         return hasChanged;
     }
 
-    private static LocalContainer Merge(TrackedEndpoint[] all, bool hasLists) =>
+    /// <summary>The requests that tell the hosts which expose a network of the lists that have changed.</summary>
+    public List<DescribeEgress> TakeEgressChanges(LocalContainers containers)
+    {
+        List<DescribeEgress> changes = [];
+        foreach (LocalContainer container in containers.All.Where(one => one.Labels is not null || one.IsUnidentified))
+        {
+            EgressList? list = container.MayHaveList ? container.Egress : null;
+            foreach (TrackedEndpoint endpoint in container.Endpoints.Select(Find).OfType<TrackedEndpoint>())
+            {
+                string? summary = list is null ? null : ExposedHostRules.Summarize(list, endpoint.Network);
+                if (summary != endpoint.ToldEgress)
+                {
+                    changes.Add(new(endpoint.Id, summary));
+                    endpoint.ToldEgress = summary;
+                }
+            }
+        }
+
+        return changes;
+    }
+
+    private static LocalContainer Merge(TrackedEndpoint[] all, Func<TrackedEndpoint, bool> awaitsList) =>
         new(all[0].ContainerId, all[0].Name, [.. all.Select(one => one.Id)], [.. all.Select(one => one.Network)])
         {
             Service = all[0].LabelledService ?? all[0].Service,
             Labels = all.Select(one => one.Labels).FirstOrDefault(labels => labels is not null),
             NetworkLists = [.. all.Where(one => one.List is not null).Select(one => (one.Network.Name, one.List!))],
-            IsUnidentified = hasLists && all.All(one => one.IsAnonymous),
+            Routed = [.. all.Select(one => one.Routed).OfType<RoutedEndpoint>()],
+            IsUnidentified = all.All(awaitsList),
             IsNew = all.All(one => one.JoinedPath is not null),
             ProcessId = all.Where(one => !one.HasExited).Max(one => one.ProcessId),
             Links = all.OrderBy(one => one.HasExited).Select(one => one.Links).FirstOrDefault(one => one is not null),
@@ -82,6 +104,10 @@ internal sealed class TrackedEndpoints
         known.Service = WatchLabel.ServiceOf(endpoint);
         known.ContainerId = record.ContainerId.Length > 0 ? record.ContainerId : known.ContainerId;
         known.HasExited = endpoint.HasExited;
+        known.ToldEgress = record.Labels.Find(ContainerLabels.EgressToHosts);
+        known.Routed = known.Network.DriverOptions.IsRouted
+            ? new(network.Id, endpoint.Mac, [.. known.Network.AddressesOf(endpoint.Address)])
+            : null;
         known.IsJoining = record.Health == EndpointHealth.Joining;
     }
 }
@@ -95,7 +121,7 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     public NetworkRecord Network { get; } = network;
 
     /// <summary>The network's egress list.</summary>
-    public EgressList? List { get; } = EgressContainer.ListOf(network);
+    public EgressList? List { get; } = NetworkPolicy.EgressListOf(network);
 
     public string Name { get; set; } = "";
 
@@ -106,6 +132,12 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     public string ContainerId { get; set; } = "";
 
     public bool HasExited { get; set; }
+
+    /// <summary>What the mesh was last told as its <see cref="ContainerLabels.EgressToHosts"/>.</summary>
+    public string? ToldEgress { get; set; }
+
+    /// <summary>Null unless its network is routed.</summary>
+    public RoutedEndpoint? Routed { get; set; }
 
     /// <summary>Docker is disconnecting it, so its gateway is no longer the container's.</summary>
     public bool IsLeaving { get; set; }
@@ -132,7 +164,7 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     /// <summary>The container has joined while Docker's API did not answer.</summary>
     public bool IsAnonymous => JoinedPath is not null && ContainerId.Length == 0 && Labels is null;
 
-    /// <summary>It admits nobody until its container is known, which may be one with a policy.</summary>
+    /// <summary>It admits nobody until its container's labels are known, which may have a policy.</summary>
     public bool IsClosed { get; set; }
 
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)

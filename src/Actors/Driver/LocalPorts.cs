@@ -16,6 +16,7 @@ internal sealed class LocalPorts
     /// <summary>The names used in rules, in lower case, and the index that resolves them. The index is kept only while there are any.</summary>
     private ImmutableSortedSet<string> _named = [];
     private NameIndex _names = NameIndex.ForPolicy;
+    private bool _hostFollowsLists;
 
     /// <summary>The local endpoints whose address and MAC are known.</summary>
     public ImmutableArray<OverlayLink> Links { get; private set; } = [];
@@ -57,11 +58,15 @@ internal sealed class LocalPorts
                select policy.Apply(link, endpoint),
         ];
         Host = known.FirstOrDefault(endpoint => endpoint.IsHost) is { } host ? Links.First(link => link.Endpoint == host.Id) : null;
+        _hostFollowsLists = known.Any(policy.FollowsEgressLists);
         Clients = [.. Links.IntersectBy(known.Where(endpoint => endpoint.IsClient).Select(endpoint => endpoint.Id), link => link.Endpoint)];
     }
 
     private bool Concerns(ItemChange<EndpointId, EndpointView> change) =>
-        _locals.Contains(change.Key) || IsNamed(change.Old) || IsNamed(change.New);
+        _locals.Contains(change.Key) || IsNamed(change.Old) || IsNamed(change.New) || ConcernsHost(change);
+
+    private bool ConcernsHost(ItemChange<EndpointId, EndpointView> change) =>
+        _hostFollowsLists || (Host is not null && ExposedHostRules.HasList(change.New));
 
     private bool IsNamed(EndpointView? endpoint) =>
         !_named.IsEmpty && endpoint is not null && NameIndex.PolicyNamesOf(endpoint).Any(_named.Contains);

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Egress;
 
@@ -33,18 +34,16 @@ public static class ContainerLists
             Id = container.Id,
             LookupRoutes = throughExit,
             Bypass = container.IsUnidentified ? null : FindBypass(container),
-            IsBypassed = container.Links is { HasForeignGateway: true },
+            Closed = container.IsUnidentified ? null : FindClosed(container),
+            IsCutOff = container.Links is { HasUnfilterableGateway: true },
         };
     }
-
-    public static NetworkRecord? RoutedNetworkOf(LocalContainer container) =>
-        container.Networks.FirstOrDefault(network => network.DriverOptions.IsRouted);
 
     public static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
         from host in view.Nodes.Values
         where host.Revision < ProtocolRevision.PairKeys
         from network in view.Networks.Values
-        where !network.Closing && EgressContainer.ListOf(network.Record) is not null
+        where !network.Closing && NetworkPolicy.EgressListOf(network.Record) is not null
         select EgressProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
 
     public static IEnumerable<Problem> ProblemsOf(EgressContainer container, ExitHosts exits)
@@ -60,6 +59,11 @@ public static class ContainerLists
             yield return EgressProblems.NotEnforced.Raise(name, (name, bypass));
         }
 
+        if (container.Closed is { } closed)
+        {
+            yield return EgressProblems.Closed.Raise(name, (name, closed));
+        }
+
         foreach (Problem problem in container.List.Rules.SelectMany(rule => exits.ProblemsOf(rule, name)))
         {
             yield return problem;
@@ -72,20 +76,35 @@ public static class ContainerLists
         }
     }
 
-    /// <returns>How the container's traffic can avoid the gateway bridge's rules; null if it cannot.</returns>
-    public static string? FindBypass(LocalContainer container)
+    /// <returns>Why some of the container's allowed connections are not recorded; null if all are.</returns>
+    public static string? FindUnwatched(LocalContainer container)
     {
         if (container.Links?.Foreign is [string link, ..])
         {
             return $"its interface {Printable.Of(link)} is on a Docker network that is not MeshNet's";
         }
 
-        if (RoutedNetworkOf(container) is { } network)
+        return container.Networks.FirstOrDefault(network => network.DriverOptions.IsRouted) is { } routed
+            ? $"network {routed.Name} is routed, so its gateway leads outside"
+            : FindBypass(container);
+    }
+
+    /// <returns>Why the container's list cannot be applied; null if it can.</returns>
+    private static string? FindBypass(LocalContainer container) =>
+        container is { IsStarting: false, HasExited: false, Id.Length: > 0, Links: null }
+            ? "its network namespace cannot be found"
+            : null;
+
+    private static string? FindClosed(LocalContainer container)
+    {
+        if (container.Links?.Unfilterable is [string link, ..])
         {
-            return $"network {network.Name} is routed, so its gateway leads outside";
+            return $"its interface {Printable.Of(link)} bypasses this host's firewall, so it sends only replies";
         }
 
-        bool isLost = container is { IsStarting: false, HasExited: false, Id.Length: > 0, Links: null };
-        return isLost ? "its network namespace cannot be found" : null;
+        bool hasNames = container.Egress.Rules.Any(rule => rule.Name is not null);
+        return hasNames && container.LacksResolver
+            ? "Docker's default bridge has no resolver, so the domain names in its list open nothing"
+            : null;
     }
 }

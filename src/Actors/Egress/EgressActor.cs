@@ -49,6 +49,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         _parts = parts;
         _recorder = new(kernel, Context.System.Scheduler);
         Receive<LocalContainers>(OnContainers);
+        Receive<ProcessHeld>(OnHeld);
         Receive<ContainerJoining>(OnJoining);
         Receive<BridgeReady>(ready => Enforce(ready.Asker));
         Receive<LookupEvent>(OnLookup);
@@ -81,6 +82,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         base.PreStart();
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<LookupEvent>(Self);
+        Context.System.EventStream.Subscribe<ProcessHeld>(Self);
         LocalContainersActor.Subscribe(Context);
         _parts.Membership.Tell(new GetMembershipView());
     }
@@ -98,6 +100,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         .Select(one => EgressProblems.NamesFull.Raise(one.Name, one.Name))
         .Concat(_savedRulesets.Select(file => EgressProblems.SavedRuleset.Raise(file, file)))
         .Concat(_recorder.RefusalNotices(_containers, _site ?? EgressSite.Empty))
+        .Concat(_recorder.ConnectionNotices(_containers))
         .Concat(_problems)
         .DistinctBy(problem => problem.Key);
 
@@ -114,6 +117,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         ExitHosts exits = new(view, _dead);
         EgressSite site = _site ?? EgressSite.Empty;
         List<FilteredLink> filtered = [];
+        List<RoutedSender> routed = [];
         List<ContainerLink> open = [];
         bool isHolding = HoldsNewLinks;
 
@@ -123,10 +127,13 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             if (local.MayHaveList)
             {
                 EgressContainer container = ContainerLists.Describe(local, exits, site);
-                bool isRouted = ContainerLists.RoutedNetworkOf(local) is not null;
+                ValueArray<IPAddress> own = [.. local.Routed.SelectMany(one => one.Addresses)];
+                int counted = container.Links.FirstOrDefault(link => !link.IsIngress)?.Index ?? 0;
                 string run = local.ProcessId > 0 ? $"{local.Id} {local.ProcessId}" : "";
                 filtered.AddRange(container.Links.Select(
-                    link => new FilteredLink(link, container.Routes, isRouted) { Container = run }));
+                    link => new FilteredLink(link, container.Routes) { Container = run, RoutedAddresses = own }));
+                routed.AddRange(
+                    local.Routed.Select(one => new RoutedSender(one.Network, one.Mac, container.Routes, counted)));
                 _containers = _containers.Add(container);
                 _problems.AddRange(ContainerLists.ProblemsOf(container, exits));
             }
@@ -152,6 +159,10 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             needsTransit ? exits.Transit : null)
         {
             Starts = _starts,
+            Routed = [.. routed.DistinctBy(one => (one.Network, one.Mac))],
+            Endpoints = [.. _containers.SelectMany(one => one.Endpoints)],
+            Gated = [.. SandboxesOf(one => !_settings.IsDryRun && IsGated(one))],
+            Ungated = [.. SandboxesOf(one => _settings.IsDryRun || HasNoList(one)).Select(one => one.Path)],
             Watched = [.. watched.SelectMany(one => one.Links?.GatewayAddresses ?? [])],
             KeepsWatched = watched.Any(one => one is { Links: null, IsStarting: false, ProcessId: null }),
         };
@@ -188,6 +199,18 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         && container.Networks.Any(network => !network.Internal)
         && (container.Labels is null || (container.NeedsRules && container.Links is not { HasGateway: true }));
 
+    /// <summary>A start with only mesh networks needs no gate, whose drops a program would see as errors.</summary>
+    private static bool IsGated(LocalContainer container) =>
+        container is { MayHaveList: true } and ({ IsSettling: true } or { Labels: not null, IsStarting: false });
+
+    private static bool HasNoList(LocalContainer container) =>
+        container is { MayHaveList: false, Labels: not null, IsSettling: false };
+
+    private IEnumerable<SandboxLinks> SandboxesOf(Func<LocalContainer, bool> isChosen) =>
+        from container in _local!.All
+        where isChosen(container) && container is { HasExited: false, Links.Path.Length: > 0 }
+        select container.Links;
+
     private void ReadKernel(Pass pass)
     {
         if (!_hasReadKernel)
@@ -211,8 +234,22 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         _inheritsHold &= _local!.All.Any(MayBeAwaited);
     }
 
-    private void OnContainers(LocalContainers containers)
+    private void OnHeld(ProcessHeld held)
     {
+        OnDue(Pass.Change);
+        if (_local?.Sandboxes.ContainsKey(held.StandIn) == true)
+        {
+            _parts.Of<DnsActor>().Tell(held);
+        }
+        else
+        {
+            held.Process.Dispose();
+        }
+    }
+
+    private void OnContainers(LocalContainers published)
+    {
+        LocalContainers containers = published.WithUnattached();
         if (_recorder.LosesAny(containers))
         {
             PublishCounts();
@@ -299,12 +336,13 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         LocalContainer? container = _local?.With(lookup.Endpoint);
         bool isEarly = container is { NeedsRules: true, HasExited: false }
             and ({ Labels: null } or { IsStarting: true } or { Links: null, ProcessId: not 0 });
+        isEarly |= container is { IsSettling: true, Links.Links.IsEmpty: true };
         if (isEarly || !IsReady || IsQueued(Pass.Change))
         {
             return false;
         }
 
-        int[] links = [.. (container?.Links?.Links ?? []).Where(link => !link.IsIngress).Select(link => link.Index)];
+        int[] links = [.. (container?.Links?.Outbound ?? []).Select(link => link.Index)];
         switch (lookup)
         {
             case NameAsked asked:

@@ -12,22 +12,27 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
     private readonly SortedDictionary<string, (ConnectionOwner Owner, RefusedLookups Lookups)> _refused =
         new(StringComparer.Ordinal);
 
+    /// <summary>The last refusal of each container that is on a bridge or a routed network, by its id.</summary>
+    private readonly SortedDictionary<string, (EgressRule Rule, DateTimeOffset Time)> _lastRefused =
+        new(StringComparer.Ordinal);
+
     private LocalContainer[] _counted = [];
 
     /// <summary>Whether a container is about to lose its link, so that its counts must be taken first.</summary>
     public bool LosesAny(LocalContainers next) =>
-        _counted.Select(LinkOf).Except(next.All.Select(LinkOf)).Any()
+        _counted.SelectMany(LinksOf).Except(next.All.SelectMany(LinksOf)).Any()
         || _refused.Keys.Except(next.All.Select(one => one.Id)).Any();
 
     public void Follow(LocalContainers containers)
     {
-        _counted = [.. containers.All.Where(one => one.NeedsRules && LinkOf(one) != 0)];
+        _counted = [.. containers.All.Where(one => one.NeedsRules && LinksOf(one).Any())];
         foreach (string gone in _lookups.Keys.Except(containers.All.Select(one => one.Id)).ToArray())
         {
             _lookups.Remove(gone);
         }
 
         Array.ForEach([.. _refused.Keys.Except(containers.All.Select(one => one.Id))], gone => _refused.Remove(gone));
+        Array.ForEach([.. _lastRefused.Keys.Except(_counted.Select(one => one.Id))], gone => _lastRefused.Remove(gone));
     }
 
     public void Note(LocalContainer container, DnsLookup lookup)
@@ -51,11 +56,19 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         let any = container.LabelWith(LookupRules.RulesFor(site.Resolvers.FirstOrDefault(IPAddress.Loopback)).First())
         select EgressProblems.LookupRefused.Raise(container.Name, (container.Name, name, named, any));
 
+    public IEnumerable<Problem> ConnectionNotices(IEnumerable<EgressContainer> containers) =>
+        from container in containers
+        where _lastRefused.ContainsKey(container.Id) && container.List.Error is null
+        let last = _lastRefused[container.Id]
+        where time.Now - last.Time < ConnectionHistory.RefusalLifetime
+        select EgressProblems.Refused.Raise(
+            container.Name, (container.Name, $"{last.Rule}", container.LabelWith(last.Rule)));
+
     /// <exception cref="IOException">The kernel cannot be read.</exception>
     public ImmutableArray<ConnectionRecord> Take(MeshView view, EgressSite site)
     {
         ImmutableArray<EgressCount> counts = kernel.TakeCounts(
-            [.. _counted.Select(LinkOf)],
+            [.. _counted.SelectMany(LinksOf)],
             [.. _counted.Where(one => one.IsWatched).SelectMany(one => one.Links!.GatewayAddresses)]);
         Lazy<HostPaths> paths = new(() => new(view));
         IEnumerable<ConnectionRecord> lookups =
@@ -71,7 +84,8 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         ];
     }
 
-    private static int LinkOf(LocalContainer container) => container.Links?.GatewayLink?.Index ?? 0;
+    private static IEnumerable<int> LinksOf(LocalContainer container) =>
+        container.Links?.Outbound.Select(link => link.Index) ?? [];
 
     /// <summary>A list needs no entry for these.</summary>
     private static bool IsLookup(EgressCount count, EgressSite site) =>
@@ -80,14 +94,14 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
 
     private static bool IsFrom(LocalContainer container, EgressCount count) => count.Source is { } source
         ? container.Links!.GatewayAddresses.Contains(source)
-        : LinkOf(container) == count.LinkIndex;
+        : LinksOf(container).Contains(count.LinkIndex);
 
     /// <summary>The list tells the name if the lookup was for an alias, or came before this daemon.</summary>
     private ImmutableArray<string> NamesOf(LocalContainer container, IPAddress address)
     {
         ImmutableArray<string> asked = _lookups.GetValueOrDefault(container.Id)?.NamesOf(address) ?? [];
         return asked.AddRange(
-            from learned in kernel.LearnedBy(LinkOf(container))
+            from learned in LinksOf(container).SelectMany(kernel.LearnedBy).Distinct()
             where learned.Address.Equals(address) && !asked.Any(name => DomainPattern.Matches(learned.Pattern, name))
             select learned.Pattern);
     }
@@ -97,6 +111,13 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
         if (Array.Find(_counted, one => IsFrom(one, count)) is { } container)
         {
             ImmutableArray<string> names = NamesOf(container, count.To);
+            bool hasOtherWays = container is { Routed.IsEmpty: false } or { Links.Foreign.IsEmpty: false };
+            if (count.Outcome == ConnectionOutcome.Refused && hasOtherWays)
+            {
+                PortRange? port = PortRange.ParseLabel(count.What);
+                EgressRule missing = new(EgressRule.Only(count.To), IsInternet: false, port);
+                _lastRefused[container.Id] = (missing, time.Now - count.Age);
+            }
 
             // A name opens none of the host's own addresses, so it must not be suggested for them.
             bool isLocal = site.Local.Any(range => range.Contains(count.To));

@@ -76,7 +76,10 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     private static bool HasPolicy((NetworkView Network, EndpointView Endpoint) own) =>
         own.Endpoint.Record.Allow is { } rules
             ? !rules.Contains(AllowRule.Everything)
-            : NetworkPolicy.IsClosed(own.Network.Record.Options, own.Network.Record.Labels);
+            : NetworkPolicy.IsClosed(own.Network.Record.Options, own.Network.Record.Labels) || FollowsLists(own);
+
+    private static bool FollowsLists((NetworkView Network, EndpointView Endpoint) own) =>
+        own.Endpoint.IsHost && new NetworkPolicy(own.Network).FollowsEgressLists(own.Endpoint);
 
     private ConnectionRecord? Decode(KeyValuePair<byte[], byte[]> row)
     {
@@ -158,12 +161,25 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
             unenforced.Length > 0 ? PolicyProblems.DryRun.Raise("", Printable.List(unenforced)) : null,
             _error is null ? null : PolicyProblems.NotRecorded.Raise("", _error),
             RecentDrops() is [_, ..] drops ? EgressProblems.ExitDrops.Raise("", Printable.List(drops)) : null,
+            .. RefusedByExposedHost(),
         ];
         IEnumerable<NetworkRecord> networks =
             _containers.All.SelectMany(one => one.Networks).DistinctBy(one => one.Name);
         _problems.Report(problems.OfType<Problem>().Concat(networks.SelectMany(LabelChecks.OfNetwork)));
         _error = null;
     }
+
+    /// <summary>Only the container's own host has its whole list, so the label shows the missing entry.</summary>
+    private IEnumerable<Problem> RefusedByExposedHost() => (
+        from host in _own.All.Where(FollowsLists)
+        from record in new RecordedConnections([.. _history.All], _time.Now).Refusals(ConnectionDirection.Inbound)
+        where record.Network == host.Network.Record.Name && record.Owner.Name == host.Endpoint.Title
+        where !record.Names.IsEmpty
+        let address = EgressRule.Only(Ipv4.ToAddress(host.Endpoint.Address))
+        let entry = new EgressRule(address, IsInternet: false, PortRange.ParseLabel(record.What))
+        select EgressProblems.Refused.Raise(
+            $"{record.Peer} {record.Network}", (record.Peer, $"{entry}", $"{EgressList.Label}=LIST, {entry}")))
+        .DistinctBy(problem => problem.Key);
 
     private string[] RecentDrops() =>
     [

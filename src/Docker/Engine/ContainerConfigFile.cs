@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Docker.Engine;
 
@@ -12,6 +13,19 @@ internal static class ContainerConfigFile
 {
     public static string PathOf(string engineRoot, string containerId) =>
         $"{engineRoot}/containers/{containerId}/config.v2.json";
+
+    public static ImmutableArray<string> ListIds(string engineRoot)
+    {
+        try
+        {
+            DirectoryInfo containers = new($"{engineRoot}/containers");
+            return containers.Exists ? [.. containers.EnumerateDirectories().Select(one => one.Name)] : [];
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new IOException(denied.Message, denied);
+        }
+    }
 
     /// <returns>Null if the container has been removed.</returns>
     public static StoredContainer? Read(string path)
@@ -38,11 +52,16 @@ internal static class ContainerConfigFile
             using JsonDocument document = JsonDocument.Parse(json);
             JsonElement root = document.RootElement;
             JsonElement state = root.GetProperty("State");
+            JsonProperty[] labels = Members(Field(root, "Config"), "Labels");
             return new(
                 Text(root, "Name").TrimStart('/'),
                 state.GetProperty("Running").GetBoolean() && !state.GetProperty("Restarting").GetBoolean(),
                 Text(state, "Error"),
-                [.. Members(Field(root, "NetworkSettings"), "Networks").Select(ToNetwork)]);
+                [.. Members(Field(root, "NetworkSettings"), "Networks").Select(ToNetwork)])
+            {
+                HasEgressLabel = labels.Any(label => LabelSpelling.Means(label.Name, EgressList.Label)),
+                HasAllowLabel = labels.Any(label => LabelSpelling.Means(label.Name, AllowLabel.Name)),
+            };
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or KeyNotFoundException)
         {

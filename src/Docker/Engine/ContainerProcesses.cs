@@ -39,6 +39,8 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
         ContainerConfigFile.Read(ContainerConfigFile.PathOf(engineRoot, containerId));
 
+    public ImmutableArray<string> ListConfigs(string engineRoot) => ContainerConfigFile.ListIds(engineRoot);
+
     public void AddHost(string engineRoot, string containerId, HostsEntry entry)
     {
         string path = $"{engineRoot}/containers/{containerId}/hosts";

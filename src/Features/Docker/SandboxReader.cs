@@ -15,12 +15,18 @@ namespace MeshNet.Features.Docker;
 
 internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
 {
+    private const string UsualEngineRoot = "/var/lib/docker";
+
     public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints)
     {
         using NetworkNamespace? sandbox = Open(sandboxPath);
         NetworkNamespace? own = sandbox?.Inode == host.Namespace.Inode ? null : sandbox;
-        return WithNatLinks(own, NatLink.Of(host, endpoints));
+        SandboxLinks? links = WithNatLinks(own, NatLink.Of(host, endpoints));
+        return own is null ? links : links! with { Path = sandboxPath };
     }
+
+    public string FindEngineRoot() =>
+        DockerdConfiguration.Find()?.List("data-root").FirstOrDefault()?.Trim('"') ?? UsualEngineRoot;
 
     public IEnumerable<int> ListLinks() => EgressLinks.List(host.Netlink);
 
@@ -106,7 +112,7 @@ internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex ContainerId();
 
-    private static NetworkNamespace? Open(string path) =>
+    public static NetworkNamespace? Open(string path) =>
         TryOpen(path) ?? EngineMounts.OfThisHost.Translate(path).Select(TryOpen).FirstOrDefault(one => one is not null);
 
     private static NetworkNamespace? TryOpen(string path)

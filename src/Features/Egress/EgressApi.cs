@@ -93,16 +93,17 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         }
 
         address = found.FirstOrDefault(one => container?.FindRoute(one, wanted, status.Site) is not null, found[0]);
-        bool isInternal = networks.All(network => network.Internal) && container is not { IsBypassed: true };
+        bool isInternal = networks.All(network => network.Internal)
+            && status.Local.With(endpoint.Id)?.Links is not { HasForeignGateway: true };
         (bool isAllowed, string reason) = isInternal
             ? (false, "its networks in the mesh are internal")
             : container?.Explain(address, wanted, status.Site, name) ?? (true, "it has no egress list");
         EgressRoute? route = container?.FindRoute(address, wanted, status.Site);
-        ExitHost? exit = isAllowed && container is { IsBypassed: false } ? route?.Exit : null;
+        ExitHost? exit = isAllowed ? route?.Exit : null;
         bool isUnlisted = container is not null && route is null;
         bool isDryRun = status.IsDryRun && isUnlisted && !isInternal && !isAllowed;
         string note = isDryRun ? PolicyProblems.DryRunNote : "";
-        if (container is { IsBypassed: false, Bypass: { } bypass })
+        if (container?.Bypass is { } bypass)
         {
             note += $". But it can bypass the list, because {bypass}";
         }
@@ -110,11 +111,11 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         return new(networks[0].Name, endpoint.Title, name ?? $"{address}", place, isAllowed, reason + note)
         {
             DryRun = isDryRun,
-            NeedsLookup = isAllowed && isUnlisted && !container!.IsBypassed,
+            NeedsLookup = isAllowed && isUnlisted,
             Exit = exit?.Name,
             ExitUnreachable = exit is { IsDead: true },
             Address = name is null ? null : $"{address}",
-            Bypass = container is { IsBypassed: true } ? container.Bypass : null,
+            Bypass = container?.Bypass,
         };
     }
 

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Egress;
 using MeshNet.Dns;
 using MeshNet.Docker.Engine;
+using MeshNet.Features.Docker;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Nftables;
@@ -11,7 +12,7 @@ namespace MeshNet.Features.Egress;
 
 internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 {
-    private readonly EgressHost _rules = new(host, TimeProvider.System);
+    private readonly EgressHost _rules = new(host, TimeProvider.System, SandboxReader.Open);
     private readonly SavedRulesets _saved = new(SavedRulesets.Usual);
 
     public ImmutableArray<string> FindSavedRulesets() => _saved.FindWithLinks();

@@ -54,6 +54,18 @@ public static class PolicyQuestion
                 : isOpen ? $"{name} allows all traffic"
                 : $"{Refusal(network, called, name)}{Unmatched(policy, called)}. To allow it, create {name} again with "
                     + $"--label '{EngineNames.AllowLabel}={string.Join(", ", Allowing())}'");
+        if (policy.FollowsEgressLists(called))
+        {
+            string entry = $"{Ipv4.ToAddress(called.Address)} {place}";
+            answer = answer with
+            {
+                Reason = answer.Allowed
+                    ? $"no egress list of {answer.From} forbids it"
+                    : $"the egress list of {answer.From} lacks '{entry}'. Add that to its label {EgressList.Label}, "
+                        + "or expose the network with --allow",
+            };
+        }
+
         bool isDryRun = view.AttributeOf(called.Owner, ConnectionsActor.HasHistory) == ConnectionsActor.DryRun;
         return isDryRun && !answer.Allowed
             ? answer with { DryRun = true, Reason = answer.Reason + PolicyProblems.DryRunNote }

@@ -92,8 +92,8 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
             Invalid = listed?.List.Error is not null || AllowLabel.Read(container.Labels?.Allow ?? "").Problem != null,
             Allow = policy is null ? null : string.Join(", ", policy.LetsIn),
             Egress = listed?.List.ToString(),
-            ExitHosts = exits.Length == 0 || listed!.IsBypassed ? null : string.Join(", ", exits.Distinct()),
-            Bypass = container.NeedsRules ? ContainerLists.FindBypass(container) : null,
+            ExitHosts = exits.Length == 0 || listed!.IsCutOff ? null : string.Join(", ", exits.Distinct()),
+            Bypass = container.IsWatched ? ContainerLists.FindUnwatched(container) : listed?.Bypass,
         };
     }
 
@@ -106,7 +106,9 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         from endpoint in own.OrderBy(one => one.Name, StringComparer.Ordinal)
         select Row(network.Record.Name, endpoint.Title) with
         {
-            LetsIn = [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
+            LetsIn = policy.FollowsEgressLists(endpoint)
+                ? ["what the containers' egress lists allow"]
+                : [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
             Invalid = Problems.Any(one =>
                 one.Type == LabelProblems.EntryIgnored && one.Subject == $"{endpoint.Name} {EngineNames.AllowLabel}"),
         };

@@ -22,7 +22,10 @@ public static class ContainerTables
                 [.. (await engine.ListNetworksAsync(cancellation).ConfigureAwait(false)).Where(network => network.Driver == EngineNames.Driver).Select(network => network.Id)];
             foreach (EngineContainer container in await engine.ListContainersAsync(cancellation).ConfigureAwait(false))
             {
-                if ((container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains))
+                bool hasList = container.Labels.ContainsKey(EgressList.Label) && container.NetworkMode != "host";
+                bool isOnMesh =
+                    container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains);
+                if ((hasList || isOnMesh)
                     && await engine.InspectContainerAsync(container.Id, cancellation).ConfigureAwait(false) is { Running: true } running)
                 {
                     Remove(running, objects, removed, failures);

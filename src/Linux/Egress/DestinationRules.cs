@@ -9,13 +9,15 @@ namespace MeshNet.Linux.Egress;
 /// that no route matches goes on after the lookup.
 /// </summary>
 /// <param name="verdictOf">The nftables statements for a route's packets, which must end with a verdict.</param>
+/// <param name="prefix">Of the chains' names, which must differ between the lists of one table.</param>
 internal sealed class DestinationRules(
-    IReadOnlyList<EgressRoute> routes, EgressSite site, Func<EgressRoute, string> verdictOf)
+    IReadOnlyList<EgressRoute> routes, EgressSite site, Func<EgressRoute, string> verdictOf, string prefix = "to")
 {
     private readonly List<string> _chains = [];
 
     /// <summary>The chains that the lookups so far jump to.</summary>
-    public string Chains => string.Concat(_chains.Select((rules, index) => $"chain to_{index} {{\n{rules}}}\n"));
+    public string Chains =>
+        string.Concat(_chains.Select((rules, index) => $"chain {prefix}_{index} {{\n{rules}}}\n"));
 
     /// <returns>A rule; empty if no route has an address of the family.</returns>
     public string Lookup(TransitAddresses family)
@@ -72,7 +74,7 @@ internal sealed class DestinationRules(
             _chains.Add(rules);
         }
 
-        return $"jump to_{_chains.IndexOf(rules)}";
+        return $"jump {prefix}_{_chains.IndexOf(rules)}";
     }
 
     private string PortRules(IEnumerable<EgressRoute> candidates)

@@ -1,5 +1,7 @@
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
+using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 using MeshNet.Protocol.Dns;
@@ -7,9 +9,13 @@ using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Linux.Egress;
 
-/// <summary>Applies an <see cref="EgressPlan"/> to the host's namespace.</summary>
-public sealed class EgressHost(GatewayHost host, TimeProvider clock)
+/// <summary>Applies an <see cref="EgressPlan"/> to the host's namespace and its containers'.</summary>
+/// <param name="openSandbox">Opens a container's namespace by its path; returns null if that is gone.</param>
+public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string, NetworkNamespace?> openSandbox)
 {
+    private readonly SandboxGates _gates = new(host.Namespace, openSandbox);
+    private readonly RestoredLinkHold _restoredPorts = new(RestoredLinkHold.PortsTable, host.Namespace);
+    private readonly RestoredLinkHold _restoredRouted = new(RestoredLinkHold.RoutedTable, host.Namespace);
     private readonly LinkFilters _links = new(host.Netlink, clock);
     private readonly WatchTable _watch = new(host.Namespace);
     private readonly NewLinkHold _hold = new(host.Netlink);
@@ -21,6 +27,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
     /// <summary>Whether a table comes and goes with containers. Each pass finds out if such a one is missing.</summary>
     public static bool IsOfContainers(string table) =>
         table is NewLinkHold.PortsTable or NewLinkHold.BridgesTable
+            or RestoredLinkHold.PortsTable or RestoredLinkHold.RoutedTable
         || table.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal);
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
@@ -48,37 +55,44 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
         KernelResult result = new();
         result.Try(KernelObject.Entry, ExitRules.Table, () => EnsureExits(plan, result));
         result.TryEdit(KernelObject.Entry, WatchTable.Name, () => _watch.Ensure(plan));
+        HashSet<ContainerLink> withRules = [];
         result.Try(KernelObject.Rules, EgressRules.Table, () =>
         {
+            Apply(result, [.. EgressRules.GuardTables.Select(table => (table, (string?)EgressRules.Guard))]);
             Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
             bool wasHolding = _hold.IsActive();
-            bool areAllFiltered = true;
+            FilteredLink[] links = [.. plan.Filtered, .. FindRoutedLinks(plan)];
             _links.BeginPass(comparesAll);
-            foreach (FilteredLink filtered in _links.NewFirst(plan))
+            foreach (FilteredLink filtered in _links.NewFirst(links))
             {
-                bool isFiltered = _links.Ensure(filtered, plan, result);
-                areAllFiltered &= isFiltered;
-                _hold.Release(isFiltered ? [filtered.Link] : []);
+                if (_links.Ensure(filtered, plan, result))
+                {
+                    withRules.Add(filtered.Link);
+                    _hold.Release([filtered.Link]);
+                }
             }
 
+            HoldRestoredLinks(plan);
             _hold.Release(plan.Open);
-            if (plan.HoldsNewLinks || (wasHolding && !areAllFiltered))
+            if (plan.HoldsNewLinks || (wasHolding && withRules.Count < links.Length))
             {
-                _hold.Ensure(result);
+                _hold.Ensure();
             }
             else
             {
                 _hold.Remove();
             }
 
-            foreach (int link in _links.List().Except(plan.Filtered.Select(one => one.Link.Index)))
+            foreach (int index in _links.List().Except(links.Select(one => one.Link.Index)))
             {
-                if (plan.Open.Any(open => open.Index == link) || host.Netlink.Links.Find(link) is null)
+                Link? link = host.Netlink.Links.Find(index);
+                if (link is null || IsRouted(link) || plan.Open.Any(open => open.Index == index))
                 {
-                    _links.Remove(link);
+                    _links.Remove(index);
                 }
             }
         });
+        _gates.Ensure(plan, link => withRules.Contains(link) && _links.IsComplete(link.Index), comparesAll, result);
         result.TryEdit(KernelObject.Entry, ExitRules.Chain, () => EnsureChain(!plan.Settings.ExitFor.Rules.IsEmpty));
         return result;
     }
@@ -95,10 +109,37 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
             }
 
             _hold.Remove();
+            _restoredPorts.Ensure([], []);
+            _restoredRouted.Ensure([], []);
+            _gates.Remove(result);
             Apply(result, (EgressRules.Table, null), (ExitRules.Table, null), (WatchTable.Name, null));
+            Apply(result, [.. EgressRules.GuardTables.Select(table => (table, (string?)null))]);
             result.Edited(EnsureChain(isWanted: false));
         });
         return result;
+    }
+
+    private static bool IsRouted(Link link) => OverlayNames.IsOurs(link, OverlayNames.GatewayLinkPrefix);
+
+    private static string RoutedLinkOf(RoutedSender sender) =>
+        OverlayNames.GatewayLinkPrefix + OverlayNames.DigitsOf($"{sender.Network}");
+
+    private IEnumerable<FilteredLink> FindRoutedLinks(EgressPlan plan) =>
+        from senders in plan.Routed.GroupBy(RoutedLinkOf)
+        let link = host.Netlink.Links.Find(senders.Key)
+        where link is not null
+        select new FilteredLink(new(link.Index, link.Name, IsIngress: false), Routes: []) { Senders = [.. senders] };
+
+    private void HoldRestoredLinks(EgressPlan plan)
+    {
+        bool isEnforced = !plan.Settings.IsDryRun;
+        bool hasPorts = isEnforced && host.Netlink.Links.Find(GatewayLinks.Bridge) is not null;
+        IEnumerable<string> ports = plan.Filtered.Select(one => one.Link.Name)
+            .Where(name => OverlayLinks.IsName(name, GatewayLinks.Prefix))
+            .Concat(plan.Endpoints.Select(GatewayLinks.NameOf));
+        ImmutableArray<int> filtered = _links.List();
+        _restoredPorts.Ensure(hasPorts ? [.. ports] : [], filtered);
+        _restoredRouted.Ensure(isEnforced ? [.. plan.Routed.Select(RoutedLinkOf)] : [], filtered);
     }
 
     private bool HasExitTable() => NftablesTable.Exists(ExitRules.Table, host.Namespace);
@@ -111,8 +152,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock)
         _hasChain ??= HasExitTable();
         if (plan.Transit is not { } transit)
         {
-            // A link may keep rules that name an exit host, and its packets must not leave locally.
-            Apply(result, (ExitRules.Table, HasExitTable() ? ExitRules.ClosedBody : null));
+            Apply(result, (ExitRules.Table, null));
             return;
         }
 

@@ -9,6 +9,8 @@ namespace MeshNet.Linux.Egress;
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public static class EgressLinks
 {
+    private const string Veth = "veth";
+
     /// <summary>The host's side decides which links are filtered, because a container can rename its own.</summary>
     public static SandboxLinks Read(RoutingNetlink host, NetworkNamespace sandbox)
     {
@@ -18,19 +20,29 @@ public static class EgressLinks
         int?[] gateways = [.. inside.Routes.List().Where(route => route.IsDefault).Select(route => route.LinkIndex)];
         List<ContainerLink> links = [];
         List<Link> foreign = [];
+        List<Link> unfilterable = [];
         List<int> gatewayEnds = [];
-        foreach (Link end in inside.Links.List().Where(link => link.PeerNamespaceId is not null))
+        Link[] ends = [.. inside.Links.List().Where(link => link.PeerNamespaceId is not null || link.Kind == Veth)];
+        foreach (Link end in ends.Where(link => link.PeerNamespaceId is not null))
         {
             Link? peer = host.FindPeer(end, sandbox);
-            string? bridge = peer?.MasterIndex is { } master ? host.Links.Find(master)?.Name : null;
+            Link? master = peer?.MasterIndex is { } index ? host.Links.Find(index) : null;
             bool isIngress = peer is not null && OverlayNames.IsOurs(peer, OverlayNames.IngressPrefix);
-            if (isIngress || bridge is EngineGateway.NetworkName or GatewayLinks.Bridge)
+            if (isIngress || master?.Name is EngineGateway.NetworkName or GatewayLinks.Bridge)
             {
                 links.Add(new(peer!.Index, peer.Name, isIngress));
                 gatewayEnds.AddRange(isIngress ? [] : [end.Index]);
             }
+            else if (master?.Kind == "bridge" && !HasUplink(host, master))
+            {
+                links.Add(new(peer!.Index, peer.Name, IsIngress: false) { HasNeighbours = true });
+                foreign.Add(end);
+            }
             else if (peer is not null || end.Group != OverlayNames.LinkGroup)
             {
+                // A veth into another driver's namespace, such as Swarm's, leads only to that network's containers.
+                bool isOverlay = end.Kind == Veth && peer is null && !gateways.Contains(end.Index);
+                unfilterable.AddRange(isOverlay || !SandboxGates.Kinds.Contains(end.Kind!) ? [] : [end]);
                 foreign.Add(end);
             }
         }
@@ -42,6 +54,9 @@ public static class EgressLinks
         return new([.. links], [.. foreign.Select(link => link.Name)], hasForeignGateway)
         {
             GatewayAddresses = [.. addresses],
+            Passable = [.. ends.Except(unfilterable).Select(link => link.Index)],
+            Unfilterable = [.. unfilterable.Select(link => link.Name)],
+            HasUnfilterableGateway = unfilterable.Exists(link => gateways.Contains(link.Index)),
         };
     }
 
@@ -74,4 +89,8 @@ public static class EgressLinks
                 : new SubnetAddress(own.Address, Math.Min(own.PrefixLength, LanBits)).Subnet;
         return [.. ranges.Distinct()];
     }
+
+    /// <summary>Such a bridge passes frames to the LAN, which never reach the host's IP hooks.</summary>
+    private static bool HasUplink(RoutingNetlink host, Link bridge) =>
+        host.Links.List().Any(port => port.MasterIndex == bridge.Index && port.Kind != Veth);
 }

@@ -20,6 +20,18 @@ internal static class EgressRules
         reject
         """;
 
+    /// <summary>With these, a flush of one family leaves a table that has <see cref="Guard"/>.</summary>
+    public static readonly ImmutableArray<string> GuardTables = ["ip meshnet_egress", "ip6 meshnet_egress"];
+
+    /// <summary>A packet that may reach this host has lost its tag, unless the table that decides is missing.</summary>
+    public static string Guard => $$"""
+        chain input {
+            type filter hook input priority filter; policy accept;
+            {{EgressTag.IsAny}} drop
+        }
+
+        """;
+
     public static string Body(bool isDryRun) => $$"""
         {{Refusals("ip", "ipv4_addr")}}
         {{Refusals("ip6", "ipv6_addr")}}
@@ -50,6 +62,7 @@ internal static class EgressRules
         }
         chain tagged {
             {{EgressTag.Is(EgressVerdict.Internet)}} ct state established meta priority set 0 accept
+            {{EgressTag.Is(EgressVerdict.Neighbours)}} accept
             {{EgressTag.Is(EgressVerdict.Exit)}} ct direction original accept
             {{EgressTag.Is(EgressVerdict.Internet)}} goto internet
             {{EgressTag.Is(EgressVerdict.NewLink)}} goto new_link
@@ -64,7 +77,12 @@ internal static class EgressRules
             type filter hook prerouting priority {{HookPriority.EgressList}}; policy accept;
             {{EgressTag.IsAny}} goto tagged
         }
-
+        # Without the rules of exit hosts, their packets must not leave locally.
+        chain unsent {
+            type filter hook prerouting priority {{HookPriority.ExitGuard}}; policy accept;
+            {{EgressTag.Is(EgressVerdict.Exit)}} drop
+        }
+        {{Guard}}
         """;
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>

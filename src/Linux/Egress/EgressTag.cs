@@ -18,6 +18,9 @@ internal enum EgressVerdict
     RepliesOnly = 5,
 
     NewLink = 6,
+
+    /// <summary>For the bridge's other containers. The host does not take its copy of a broadcast.</summary>
+    Neighbours = 7,
 }
 
 /// <summary>
@@ -42,14 +45,16 @@ internal static class EgressTag
     public static string Set(EgressVerdict verdict, int number) => $"meta priority set 0x{Of(verdict, number):x}";
 
     /// <summary>
-    /// Rules that also lower the TTL to 1, so that the packet is not forwarded if a flush overtakes it on its way to
-    /// the IP hooks. Other TTLs than the usual one stay as they are, for traceroute.
+    /// Rules that also lower the TTL to 1, so that the packet is not forwarded while the IP hooks lack their table. For
+    /// an exit host, a TTL that is not the usual one, or that after a single-interface gateway, stays for traceroute.
     /// </summary>
-    public static string SetExpiring(EgressVerdict verdict, int number) => $"""
-        ip ttl {UsualTtl} ip ttl set 1 meta priority set 0x{Of(verdict, number) | Expiring:x} accept
-        ip6 hoplimit {UsualTtl} ip6 hoplimit set 1 meta priority set 0x{Of(verdict, number) | Expiring:x} accept
-        {Set(verdict, number)} accept
-        """;
+    public static string SetExpiring(EgressVerdict verdict, int number)
+    {
+        string tag = $"meta priority set 0x{Of(verdict, number) | Expiring:x} accept";
+        return verdict == EgressVerdict.Exit
+            ? $"ip ttl {UsualTtl - 1}-{UsualTtl} ip ttl set 1 {tag}\n{Set(verdict, number)} accept"
+            : $"meta protocol ip ip ttl set 1 {tag}\nmeta protocol ip6 ip6 hoplimit set 1 {tag}\ndrop";
+    }
 
     /// <param name="field">"ip ttl" or "ip6 hoplimit".</param>
     public static string Restore(string field) => $"meta priority & 0x{Expiring:x} != 0 {field} set {UsualTtl}";

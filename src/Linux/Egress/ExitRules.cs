@@ -27,15 +27,6 @@ internal static class ExitRules
     /// <summary>A packet that was counted more recently may still be on its way through this host.</summary>
     private static readonly TimeSpan s_forwardingTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The table's rules once the mesh has no exit host any more.</summary>
-    public static string ClosedBody => $$"""
-        chain prerouting {
-            type filter hook prerouting priority {{HookPriority.ExitRouting}}; policy accept;
-            {{EgressTag.Is(EgressVerdict.Exit)}} drop
-        }
-
-        """;
-
     public static string Body(TransitPlan transit, EgressList offer, EgressSite site) =>
         Sending(transit) + (offer.Rules.IsEmpty ? "" : Serving(transit, offer, site));
 

@@ -31,7 +31,7 @@ internal sealed class Interlock(RoutingNetlink host)
         using BpfProgram? present = hook.Find(link, IsOurs);
         if (present is null)
         {
-            using BpfProgram program = BpfProgram.Load(Name, isRouted ? ForRoutedLink() : ForBridgePort());
+            using BpfProgram program = Load(isRouted);
             hook.Attach(link, program);
         }
 
@@ -47,6 +47,18 @@ internal sealed class Interlock(RoutingNetlink host)
     public void Detach(int link) => host.Namespace.Run(() => ILinkHook.Of(host.Clsact, link).Clear(link, IsOurs));
 
     private static bool IsOurs(BpfProgram program) => program.Name == Name;
+
+    private static BpfProgram Load(bool isRouted)
+    {
+        try
+        {
+            return BpfProgram.Load(Name, isRouted ? ForRoutedLink() : ForBridgePort());
+        }
+        catch (IOException refusal)
+        {
+            throw new IOException($"let the daemon load eBPF programs, which lists need: {refusal.Message}", refusal);
+        }
+    }
 
     /// <summary>A bridge drops a frame whose source MAC has the multicast bit.</summary>
     private static ulong[] ForBridgePort()

@@ -82,8 +82,11 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     }
 
     /// <summary>Links that have no table yet come first, because their containers are waiting.</summary>
-    public IEnumerable<FilteredLink> NewFirst(EgressPlan plan) =>
-        [.. plan.Filtered.OrderBy(one => _written.ContainsKey(one.Link.Index))];
+    public IEnumerable<FilteredLink> NewFirst(IEnumerable<FilteredLink> links) =>
+        [.. links.OrderBy(one => _written.ContainsKey(one.Link.Index))];
+
+    /// <summary>Whether the last <see cref="Ensure"/> left the link with both its table and its interlock.</summary>
+    public bool IsComplete(int link) => _compared.ContainsKey(link);
 
     /// <returns>Whether the link has its table.</returns>
     public bool Ensure(FilteredLink filtered, EgressPlan plan, KernelResult result)
@@ -97,22 +100,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         _compared.Remove(link.Index);
         KernelResult own = new();
         bool isWritten = own.TryEdit(KernelObject.Rules, link.Name, () => EnsureTable(filtered, plan));
-        try
-        {
-            if (plan.Settings.IsDryRun)
-            {
-                _interlock.Detach(link.Index);
-            }
-            else if (_interlock.Attach(link.Index, isRouted: link.IsIngress))
-            {
-                own.Edited($"attached {Interlock.Name} to {link.Name}");
-            }
-        }
-        catch (IOException refusal)
-        {
-            own.Failed(KernelObject.Setting, EgressProblems.NoInterlock.Raise("", refusal.Message));
-        }
-
+        own.TryEdit(KernelObject.Rules, Interlock.Name, () => EnsureInterlock(filtered, plan));
         if (own.Succeeded)
         {
             _compared[link.Index] = (filtered, plan.Site);
@@ -145,6 +133,19 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         uint? former = _generation;
         _generation = NftablesQueries.Generation(host.Namespace);
         return _compared.Keys.Where(link => _generation == former && LearnedBy(link).Count == 0 && HasInterlock(link));
+    }
+
+    private string? EnsureInterlock(FilteredLink filtered, EgressPlan plan)
+    {
+        ContainerLink link = filtered.Link;
+        if (plan.Settings.IsDryRun)
+        {
+            _interlock.Detach(link.Index);
+            return null;
+        }
+
+        bool isNew = _interlock.Attach(link.Index, isRouted: link.IsIngress || !filtered.Senders.IsEmpty);
+        return isNew ? $"attached {Interlock.Name} to {link.Name}" : null;
     }
 
     private bool HasInterlock(int link)
@@ -199,11 +200,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
             return null;
         }
 
-        IEnumerable<IPNetwork> sources = host.Addresses.List()
-            .Where(own => own.LinkIndex == link.MasterIndex)
-            .Select(own => new SubnetAddress(own.Address, own.PrefixLength).Subnet)
-            .Distinct();
-
+        LinkSurroundings around = LinkSurroundings.Read(host, link);
         if (present is not null)
         {
             batch.DeleteTable(TableName.Parse(name));
@@ -216,7 +213,7 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
             batch.FlushSet(TableName.Parse(ExitRules.Table), EgressRules.Anchor);
         }
 
-        batch.AddCommands($"table {name} {{\n{LinkRules.Body(filtered, plan, sources)}}}\n");
+        batch.AddCommands($"table {name} {{\n{LinkRules.Body(filtered, plan, around)}}}\n");
         NameSets.Edit(filtered, learned, batch.AddElements);
         names.Aliases.Write(TableName.Parse(name), present: null, Now, batch);
         batch.Commit(host.Namespace, $"write table {name}");

@@ -73,20 +73,13 @@ internal sealed class NewLinkHold(RoutingNetlink host)
         }
     }
 
-    public void Ensure(KernelResult result)
+    public void Ensure()
     {
         WritePorts(_released ?? NftablesTable.Elements(host.Links.List()
             .Where(link => link.MasterIndex is not null && link.Name.All(char.IsAsciiLetterOrDigit))
             .Select(link => link.Name)));
         EnsureBridgesTable();
-        try
-        {
-            Array.ForEach(_written, bridge => _interlock.Attach(bridge, isRouted: true));
-        }
-        catch (IOException refusal)
-        {
-            result.Failed(KernelObject.Setting, EgressProblems.NoInterlock.Raise("", refusal.Message));
-        }
+        Array.ForEach(_written, bridge => _interlock.Attach(bridge, isRouted: true));
     }
 
     public void Remove()

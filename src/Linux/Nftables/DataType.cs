@@ -25,6 +25,7 @@ internal readonly record struct DataType(uint Id)
         Protocol = 12,
         Port = 13,
         Mark = 19,
+        LinkIndex = 20,
         LinkName = 41,
     }
 
@@ -85,7 +86,7 @@ internal readonly record struct DataType(uint Id)
     {
         Field.Protocol => 1,
         Field.Port => 2,
-        Field.Ipv4Address or Field.Mark => 4,
+        Field.Ipv4Address or Field.Mark or Field.LinkIndex => 4,
         Field.MacAddress => MacAddress.Length,
         Field.Ipv6Address => 16,
         Field.LinkName => LinkNameBytes,
@@ -98,7 +99,7 @@ internal readonly record struct DataType(uint Id)
         Field.Protocol => [byte.Parse(text, CultureInfo.InvariantCulture)],
         Field.Port => BitConverter.GetBytes(
             IPAddress.HostToNetworkOrder((short)ushort.Parse(text, CultureInfo.InvariantCulture))),
-        Field.Mark => BitConverter.GetBytes(uint.Parse(text, CultureInfo.InvariantCulture)),
+        Field.Mark or Field.LinkIndex => BitConverter.GetBytes(uint.Parse(text, CultureInfo.InvariantCulture)),
         Field.Ipv4Address or Field.Ipv6Address => IPAddress.Parse(text).GetAddressBytes(),
         Field.MacAddress => MacAddress.Parse(text).ToArray(),
         Field.LinkName => Encoding.UTF8.GetBytes(text.PadRight(LinkNameBytes, '\0')),
@@ -109,7 +110,7 @@ internal readonly record struct DataType(uint Id)
     {
         Field.Protocol => s_protocols.GetValueOrDefault(bytes[0]) ?? $"{bytes[0]}",
         Field.Port => $"{BinaryPrimitives.ReadUInt16BigEndian(bytes)}",
-        Field.Mark => $"{BitConverter.ToUInt32(bytes)}",
+        Field.Mark or Field.LinkIndex => $"{BitConverter.ToUInt32(bytes)}",
         Field.Ipv4Address or Field.Ipv6Address => $"{new IPAddress(bytes)}",
         Field.MacAddress => $"{new MacAddress(bytes)}",
         Field.LinkName => FormatLinkName(bytes.TrimEnd((byte)0)),

@@ -31,6 +31,9 @@ public static class HookPriority
     /// <summary>A container's DNS packets are sorted before conntrack, which is at -200.</summary>
     public const string DnsHeartbeat = "-300";
 
+    /// <summary>A link that still lacks its egress list is closed before conntrack sees its packets.</summary>
+    public const string RestoredLink = "-300";
+
     /// <summary>Ingress packets are recognised as soon as conntrack knows them, and before any DNAT.</summary>
     public const string IngressLink = "-199";
 
@@ -111,6 +114,9 @@ public static class HookPriority
 
     /// <summary>Packets are routed to and from exit hosts after the marks of any VPN.</summary>
     public const string ExitRouting = "402";
+
+    /// <summary>A packet for an exit host is dropped if it has not been routed there.</summary>
+    public const string ExitGuard = "403";
 }
 
 /// <summary>MeshNet's packet and conntrack marks. In the host's namespace, a packet mark is a single bit.</summary>

@@ -12,6 +12,12 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// </summary>
     public const string LocalData = "meshnet.local-data";
 
+    /// <summary>
+    /// A host adds this label for a container with an egress list. It has the entries that concern the network's own
+    /// addresses, and the hosts that expose the network enforce them.
+    /// </summary>
+    public const string EgressToHosts = "meshnet.egress-to-hosts";
+
     private readonly byte[]? _encoded;
 
     private ContainerLabels(byte[] encoded) => _encoded = encoded;
@@ -34,6 +40,13 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
         _encoded is null ? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal) : new WireReader(_encoded).Map();
 
     public ContainerLabels With(string key, string value) => Of(Decode().SetItem(key, value));
+
+    /// <returns>Null if there is no such label.</returns>
+    public string? Find(string asciiKey) => Has(asciiKey) ? Decode()[asciiKey] : null;
+
+    /// <param name="list">Null removes <see cref="EgressToHosts"/>.</param>
+    public ContainerLabels WithEgress(string? list) =>
+        list is null ? Of(Decode().Remove(EgressToHosts)) : With(EgressToHosts, list);
 
     /// <summary>Decodes nothing, as DNS asks this of every replica.</summary>
     public bool Has(string asciiKey)

@@ -51,6 +51,10 @@ public sealed record JoinEndpoint(EndpointId Endpoint, string Name, string Conta
 /// <param name="Allow">Null for none.</param>
 public sealed record RestrictEndpoint(EndpointId Endpoint, ImmutableArray<AllowRule>? Allow) : IMeshRequest;
 
+/// <summary>Sets <see cref="ContainerLabels.EgressToHosts"/>. Answer: <see cref="Acknowledged"/>.</summary>
+/// <param name="List">Null if its container has none.</param>
+public sealed record DescribeEgress(EndpointId Endpoint, string? List) : IMeshRequest;
+
 /// <summary>Details of a joined endpoint, from the engine's events and inspections. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeEndpoint(
     EndpointId Endpoint,

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Policy;
-
 namespace MeshNet.Protocol.Egress;
 
 /// <summary>A container of this host that has an egress list.</summary>
@@ -19,33 +17,16 @@ public sealed record EgressContainer(
     /// <summary>How the container can bypass its list; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
-    /// <summary>Its default route is on another driver's network, so the list sees none of its connections.</summary>
-    public bool IsBypassed { get; init; }
+    /// <summary>Why the container cannot use all that its list allows; null if it can.</summary>
+    public string? Closed { get; init; }
+
+    /// <summary>Its default route is on an interface that sends only replies.</summary>
+    public bool IsCutOff { get; init; }
 
     public ImmutableArray<LearnedAddress> Learned { get; init; } = [];
 
     /// <inheritdoc cref="ExitHosts.LookupRoutesOf"/>
     public ImmutableArray<EgressRoute>? LookupRoutes { get; init; }
-
-    /// <returns>Null if the network has no list. One that cannot be parsed, or is in a label, allows nothing.</returns>
-    public static EgressList? ListOf(NetworkRecord network)
-    {
-        string? text = network.Options.GetValueOrDefault(DriverOption.Egress.Name)
-            ?? network.Options.GetValueOrDefault(DriverOption.Egress.LongName);
-        if (network.Traits.HasFlag(NetworkTraits.IpamOnly))
-        {
-            return null;
-        }
-
-        if (text is not null && !network.HasUncheckedOptions)
-        {
-            return EgressList.Parse(text);
-        }
-
-        return LabelSpelling.FindOnNetwork(network.Labels.Keys, EgressList.Label) is { } label
-            ? EgressList.Invalid($"network {network.Name} has the label {Printable.Of(label)}, not the option egress")
-            : null;
-    }
 
     /// <returns>Null if the destination is not on the list.</returns>
     public EgressRoute? FindRoute(IPAddress address, PortRange port, EgressSite site) =>
@@ -64,9 +45,9 @@ public sealed record EgressContainer(
     /// <param name="name">The domain name that resolved to the address, if any.</param>
     public (bool IsAllowed, string Reason) Explain(IPAddress address, PortRange port, EgressSite site, string? name)
     {
-        if (IsBypassed)
+        if (IsCutOff)
         {
-            return (true, $"the connection bypasses its egress list and any exit host, because {Bypass}");
+            return (false, $"{Source} cannot be applied: {Closed}");
         }
 
         if (Routes is null)

@@ -18,6 +18,18 @@ public sealed record EgressPlan(
     /// <summary>Changes with each start of a container with a list, which may have created a bridge to hold.</summary>
     public long Starts { get; init; }
 
+    /// <summary>The containers with a list on routed networks, whose gateway is the host.</summary>
+    public ValueArray<RoutedSender> Routed { get; init; }
+
+    /// <summary>Those of the containers with a list. MeshNet's own gateway links are named after them.</summary>
+    public ValueArray<EndpointId> Endpoints { get; init; }
+
+    /// <summary>The namespaces in which an interface carries only replies until its link has the list.</summary>
+    public ValueArray<SandboxLinks> Gated { get; init; }
+
+    /// <summary>The paths of the namespaces whose containers are known to have no list.</summary>
+    public ValueArray<string> Ungated { get; init; }
+
     /// <summary>The gateway addresses of the containers whose outbound connections are recorded.</summary>
     public ValueArray<IPAddress> Watched { get; init; }
 
@@ -28,13 +40,27 @@ public sealed record EgressPlan(
 /// <param name="ExitFor">The destinations that this host serves as an exit host.</param>
 public sealed record EgressSettings(EgressList ExitFor, bool IsDryRun);
 
-/// <summary>The host's end of a container's veth: a port of a gateway bridge, or its ingress link.</summary>
-public sealed record ContainerLink(int Index, string Name, bool IsIngress);
+/// <summary>The host's end of a container's veth: a port of a bridge, or its ingress link.</summary>
+public sealed record ContainerLink(int Index, string Name, bool IsIngress)
+{
+    /// <summary>Its bridge is no gateway bridge, but one of the container's Docker networks.</summary>
+    public bool HasNeighbours { get; init; }
+}
+
+/// <summary>A container with a list on a routed network, which identifies it by its MAC address.</summary>
+/// <param name="Routes">Null while the list is unknown.</param>
+/// <param name="CountedLink">The index of the container's link for which its refusals are counted; 0 for none.</param>
+public sealed record RoutedSender(NetworkId Network, MacAddress Mac, ValueArray<EgressRoute>? Routes, int CountedLink);
 
 /// <param name="Routes">Null while the list is unknown: the link keeps its rules, or else carries only replies.</param>
-/// <param name="IsRouted">The container is on a routed network, and replies from its address there.</param>
-public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes, bool IsRouted)
+public sealed record FilteredLink(ContainerLink Link, ValueArray<EgressRoute>? Routes)
 {
+    /// <summary>The container's addresses on routed networks, from which it replies through this link.</summary>
+    public ValueArray<IPAddress> RoutedAddresses { get; init; }
+
+    /// <summary>Set only for a routed network's gateway link, which all of its containers share.</summary>
+    public ValueArray<RoutedSender> Senders { get; init; }
+
     /// <summary>The same for all links that a container has until it exits; empty while it is not known.</summary>
     public string Container { get; init; } = "";
 
@@ -89,7 +115,21 @@ public sealed record SandboxLinks(ValueArray<ContainerLink> Links, ValueArray<st
     /// <summary>The container's addresses on the gateway bridge.</summary>
     public ValueArray<IPAddress> GatewayAddresses { get; init; }
 
-    public ContainerLink? GatewayLink => Links.FirstOrDefault(link => !link.IsIngress);
+    /// <summary>The file by which the namespace was opened; empty if it does not exist yet.</summary>
+    public string Path { get; init; } = "";
+
+    /// <summary>The indexes in the container of the interfaces that may send once its links have a list.</summary>
+    public ValueArray<int> Passable { get; init; }
+
+    /// <summary>The container's interfaces that lead outside without passing the host's firewall.</summary>
+    public ValueArray<string> Unfilterable { get; init; }
+
+    /// <summary>One of those has the default route.</summary>
+    public bool HasUnfilterableGateway { get; init; }
+
+    public IEnumerable<ContainerLink> Outbound => Links.Where(link => !link.IsIngress);
+
+    public ContainerLink? GatewayLink => Outbound.FirstOrDefault(link => !link.HasNeighbours);
 
     public bool HasGateway => HasForeignGateway || GatewayLink is not null;
 }

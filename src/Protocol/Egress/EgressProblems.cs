@@ -15,8 +15,29 @@ public static class EgressProblems
         Remedy.Inspect("docker inspect {container}"))
     {
         Delay = TimeSpan.FromSeconds(3),
-        Help = "A list covers the gateway bridge. Disconnect the container from other drivers' networks and from "
-            + "routed ones. One that is attached by label needs `--network none`.",
+        Help = "A list needs a network namespace of the container's own, whose process the daemon can see.",
+    };
+
+    public static readonly ProblemType<(string container, string reason)> Closed = new(
+        "egress-closed",
+        Severity.Warning,
+        "container {container} gets less than its egress list allows: {reason}",
+        Remedy.Steps("use only mesh networks and bridges from docker network create, or remove the list"))
+    {
+        Delay = TimeSpan.FromSeconds(3),
+        Help = "Where a list cannot be applied, as on a macvlan network, the container opens no connection.",
+    };
+
+    public static readonly ProblemType<(string container, string destination, string label)> Refused = new(
+        "egress-refused",
+        Severity.Notice,
+        "the egress list of container {container} refused {destination}. If it should connect there, create it again "
+            + "with --label '{label}'",
+        Remedy.Inspect("meshnet policy ls"))
+    {
+        Help = "A list also covers Docker's bridges, routed networks, and hosts that expose a network. The notice ends "
+            + "an hour after the last refusal there.",
+        MessageHasAdvice = true,
     };
 
     public static readonly ProblemType<(string host, string network)> OldHost = new(
@@ -24,12 +45,6 @@ public static class EgressProblems
         Severity.Warning,
         "{host} runs a version before 0.4.0, which cannot enforce the egress list of network {network}",
         Remedy.Steps("upgrade MeshNet on {host}"));
-
-    public static readonly ProblemType<string> NoInterlock = new(
-        "egress-fails-open",
-        Severity.Warning,
-        "egress lists do not hold between a flush of nftables and its repair, because eBPF is unavailable: {reason}",
-        Remedy.Steps("let the daemon load eBPF programs"));
 
     public static readonly ProblemType<(string container, string host, string reason)> ExitUnusable = new(
         "exit-host-unusable",
@@ -92,12 +107,6 @@ public static class EgressProblems
         MessageHasAdvice = true,
     };
 
-    public static readonly ProblemType<string> LabelsUnsaved = new(
-        "egress-labels-unsaved",
-        Severity.Warning,
-        "after a boot, new labels meshnet.egress would apply some seconds late, as they cannot be stored: {reason}",
-        Remedy.Steps("make the state directory writable, or free some space there"));
-
     public static readonly ProblemType<string> SavedRuleset = new(
         "saved-ruleset-names-links",
         Severity.Warning,
@@ -109,7 +118,7 @@ public static class EgressProblems
 
     public static ImmutableArray<ProblemType> All =>
     [
-        Invalid, NotEnforced, NamesFull, LabelsUnsaved, OldHost, NoInterlock, ExitUnusable, ExitDead, ExitReplaced,
+        Invalid, NotEnforced, NamesFull, Closed, Refused, OldHost, ExitUnusable, ExitDead, ExitReplaced,
         ExitDrops, Denied, SavedRuleset, LookupRefused,
     ];
 }

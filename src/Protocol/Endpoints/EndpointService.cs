@@ -112,6 +112,17 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 
+    public void DescribeEgress(long request, DescribeEgress asked)
+    {
+        if (Find(asked.Endpoint) is { Record: var record } endpoint
+            && record.Labels.Find(ContainerLabels.EgressToHosts) != asked.List)
+        {
+            Publish(endpoint with { Record = record with { Labels = record.Labels.WithEgress(asked.List) } });
+        }
+
+        context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
     public void Describe(long request, DescribeEndpoint asked)
     {
         if (Find(asked.Endpoint) is { } endpoint)
@@ -130,7 +141,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
                 Health = asked.Health,
                 Ports = asked.Ports,
                 Allow = asked.Allow,
-                Labels = asked.Labels,
+                Labels = asked.Labels.WithEgress(record.Labels.Find(ContainerLabels.EgressToHosts)),
             };
             Publish(endpoint with
             {

@@ -187,6 +187,7 @@ internal sealed class RequestRouter(
             case JoinEndpoint endpoint: services.Endpoints.Join(request, endpoint); break;
             case DescribeEndpoint endpoint: services.Endpoints.Describe(request, endpoint); break;
             case RestrictEndpoint restrict: services.Endpoints.Restrict(request, restrict); break;
+            case DescribeEgress egress: services.Endpoints.DescribeEgress(request, egress); break;
             case DescribeSharers sharers: services.Endpoints.Describe(request, sharers); break;
             case ReportExits exits: services.Endpoints.Report(request, exits); break;
             case DescribeListening groups: services.Endpoints.Describe(request, groups); break;

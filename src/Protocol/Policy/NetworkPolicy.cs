@@ -10,12 +10,18 @@ public sealed class NetworkPolicy
 {
     private readonly bool _icc;
     private readonly Lazy<NameIndex> _names;
+    private readonly NetworkView _network;
+
+    /// <summary>Null if no container of the network has an egress list.</summary>
+    private readonly Lazy<ExposedHostRules?> _hosts;
 
     /// <param name="names">An earlier index of the same network, to reuse.</param>
     public NetworkPolicy(NetworkView network, NameIndex? names = null)
     {
         _icc = !IsClosed(network.Record.Options, network.Record.Labels);
         _names = new(() => (names ?? NameIndex.ForPolicy).Next(network.Endpoints));
+        _network = network;
+        _hosts = new(() => new ExposedHostRules(network) is { AreNeeded: true } rules ? rules : null);
     }
 
     /// <summary>Whether a network's containers accept nothing unless their rules allow it.</summary>
@@ -23,14 +29,39 @@ public sealed class NetworkPolicy
         ImmutableSortedDictionary<string, string> options, ImmutableSortedDictionary<string, string> labels) =>
         !DriverOptions.Of(options).Icc || LabelSpelling.FindOnNetwork(labels.Keys, AllowLabel.Name) is not null;
 
+    /// <returns>Null if the network has no list. One that cannot be parsed, or is in a label, allows nothing.</returns>
+    public static EgressList? EgressListOf(NetworkRecord network)
+    {
+        string? text = network.Options.GetValueOrDefault(DriverOption.Egress.Name)
+            ?? network.Options.GetValueOrDefault(DriverOption.Egress.LongName);
+        if (network.Traits.HasFlag(NetworkTraits.IpamOnly))
+        {
+            return null;
+        }
+
+        if (text is not null && !network.HasUncheckedOptions)
+        {
+            return EgressList.Parse(text);
+        }
+
+        return LabelSpelling.FindOnNetwork(network.Labels.Keys, EgressList.Label) is { } label
+            ? EgressList.Invalid($"network {network.Name} has the label {Printable.Of(label)}, not the option egress")
+            : null;
+    }
+
     /// <summary>An endpoint's sorted allow entries; null if it allows everything.</summary>
     /// <param name="endpoint">Null where the replica does not have it yet.</param>
     public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
         { } rules => [.. rules.SelectMany(AllowEntries).Distinct().Order()],
+        null when FollowsEgressLists(endpoint) => [.. EntriesOfHost(endpoint!).Distinct().Order()],
         null => _icc ? null : [],
     };
+
+    /// <summary>Whether the endpoint is a host whose only restrictions are the containers' egress lists.</summary>
+    public bool FollowsEgressLists(EndpointView? endpoint) =>
+        _icc && endpoint is { IsHost: true, Record.Allow: null } && _hosts.Value is not null;
 
     /// <summary>Only a link with rules has its connections counted, so a watched one gets at least "all".</summary>
     public OverlayLink Apply(OverlayLink link, EndpointView? endpoint) => WatchLabel.IsOn(endpoint)
@@ -43,7 +74,7 @@ public sealed class NetworkPolicy
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>
     public AllowRule? RuleFor(EndpointView from, EndpointView to, string protocol, ushort port)
     {
-        foreach (AllowRule rule in to.Record.Allow ?? [])
+        foreach (AllowRule rule in FollowsEgressLists(to) ? _hosts.Value!.Between(from, to) : to.Record.Allow ?? [])
         {
             bool isPort = rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port);
             if (isPort && (rule.From.Length == 0 || Named(rule).Any(named => named.Id == from.Id)))
@@ -62,6 +93,11 @@ public sealed class NetworkPolicy
             .Select(rule => rule.From)
             .Distinct(),
     ];
+
+    private IEnumerable<AllowEntry> EntriesOfHost(EndpointView host) =>
+        from sender in _network.Endpoints.Values
+        from rule in _hosts.Value!.Between(sender, host)
+        select new AllowEntry(sender.Mac, rule.Protocol, rule.Port) { Further = rule.Further };
 
     private IEnumerable<AllowEntry> AllowEntries(AllowRule rule) => rule.From.Length == 0
         ? [new(MacAddress.Zero, rule.Protocol, rule.Port) { Further = rule.Further }]

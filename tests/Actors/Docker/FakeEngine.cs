@@ -163,6 +163,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     /// <summary>What the engine has on its disk, by container.</summary>
     public Dictionary<string, StoredContainer> Configs { get; } = new(StringComparer.Ordinal);
 
+    public ImmutableArray<string> ListConfigs(string engineRoot) => [.. Configs.Keys];
+
     public StoredContainer? ReadConfig(string engineRoot, string containerId) => Configs.GetValueOrDefault(containerId);
 
     public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>

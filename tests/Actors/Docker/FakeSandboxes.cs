@@ -38,5 +38,7 @@ internal sealed class FakeSandboxes : ISandboxReader
 
     public string? FindContainerId(string sandboxPath) => ContainerId;
 
+    public string FindEngineRoot() => "/var/lib/docker";
+
     public IDisposable? WatchLinks(Action changed) => null;
 }

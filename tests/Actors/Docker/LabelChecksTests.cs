@@ -30,7 +30,7 @@ public sealed class LabelChecksTests
     {
         ImmutableSortedDictionary<string, string> none = Mesh.Labels();
         Says("stack of container vpn", LabelChecks.Of(With(key, "1"), isOnMesh: false, "vpn"));
-        Says("network", LabelChecks.Of(With(key, "1"), isOnMesh: false, null));
+        Says("network", LabelChecks.Of(With(key, "1") with { NetworkMode = "host" }, isOnMesh: false, null));
         Says("environment variable", LabelChecks.Of(With("a", "") with { VariableNames = [key] }, true, null));
         Says("not read there", LabelChecks.OfNetwork(
             new("shop", 1, new(0, 24), 1, 1, 0, false, true, Labels: Mesh.Labels((key, "1")), Options: none)));

@@ -34,6 +34,25 @@ public sealed class EgressActorTests : EngineTestKit
         Assert.Equal(staysClosed, _kernel.Filtered.Count > 0);
     }
 
+    [Theory]
+    [InlineData('a', true)]
+    [InlineData('b', false)]
+    public void While_Docker_is_too_busy_to_tell_new_labels_its_files_keep_a_container_closed(char id, bool isClosed)
+    {
+        Engine.Configs[Mesh.EngineId('a')] = new("a", true, "", []) { HasEgressLabel = true, HasAllowLabel = true };
+        Engine.Configs[Mesh.EngineId('b')] = new("b", true, "", []);
+        IActorRef containers = StartDaemon(containerId: "");
+        Do(() => containers.Tell(FakeSandboxes.Joining(View, new(s_endpoint, s_demo, "/netns/1", true)), TestActor));
+        Assert.Single(_kernel.Filtered);
+        Assert.Equal(0, Assert.Single(Questions<RestrictEndpoint>()).Allow?.Length);
+
+        _host.ContainerId = Mesh.EngineId(id);
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(isClosed, _kernel.Filtered.Count > 0);
+        Assert.Equal(isClosed, Questions<RestrictEndpoint>().Last().Allow is not null);
+    }
+
     [Fact]
     public void A_previous_daemons_rules_stay_while_the_labels_are_unknown()
     {

@@ -257,11 +257,11 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
 
         await Shows(Edge, "meshnet status --json || true", "egress-list-invalid");
         await Shows(Edge, "meshnet status --json || true", "exit-host-unusable");
-        await Shows(Edge, "meshnet status --json || true", "egress-not-enforced");
-        await Shows(Edge, $"meshnet policy explain typo {Outside} 80", "bypasses its egress list");
-        (await Nat[Edge].MeshNet("trace", "typo", $"{Outside}:80")).Complains("egress-not-enforced");
+        await Shows(Edge, $"docker exec typo {Whoami} 2>&1 || true", "(7)");
+        (await Nat[Edge].MeshNet("trace", "typo", $"{Outside}:80")).Complains("egress-denied");
 
-        await Serve(Edge, "apart", "-l", "meshnet.egress=none");
+        Afterwards(() => Nat[Edge].Docker("rm", "-f", "apart"));
+        await Shell(Edge, "docker run -d --name apart --network host -l meshnet.egress=none lab sleep 1000");
         await Shows(Edge, "meshnet status || true", "container apart can bypass");
         await Restart(Edge, "driver.policy = enforce");
         await Shows(Edge, "meshnet status || true", "container apart can bypass");

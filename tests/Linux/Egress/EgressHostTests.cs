@@ -29,7 +29,7 @@ public sealed class EgressHostTests : IDisposable
     public EgressHostTests()
     {
         _gateway = new(NetworkNamespace.Open(_host.Path), new(), TestNamespace.Directory);
-        _rules = new(_gateway, _clock);
+        _rules = new(_gateway, _clock, NetworkNamespace.Open);
         _host.Execute("sh", "-ec", $"""
             ip link add docker_gwbridge address 02:00:00:00:00:01 up type bridge
             ip address add {Listed}/16 dev docker_gwbridge
@@ -66,7 +66,7 @@ public sealed class EgressHostTests : IDisposable
     public void The_next_daemon_takes_over_a_hold_that_was_flushed()
     {
         _host.Execute("nft", "flush ruleset");
-        EgressHost next = new(_gateway, _clock);
+        EgressHost next = new(_gateway, _clock, NetworkNamespace.Open);
 
         Assert.True(next.ReadState().HoldsNewLinks);
         Assert.Empty(next.Ensure(s_holding).Faults);
@@ -80,7 +80,7 @@ public sealed class EgressHostTests : IDisposable
     [PrivilegedFact]
     public void After_the_start_a_list_applies_and_a_flush_closes_only_its_link()
     {
-        FilteredLink filtered = new(_link, [new(EgressList.Parse(Listed).Rules[0])], IsRouted: false);
+        FilteredLink filtered = new(_link, [new(EgressList.Parse(Listed).Rules[0])]);
         Assert.Empty(_rules.Ensure(s_holding with { Filtered = [filtered], HoldsNewLinks = false }).Faults);
 
         Assert.True(Reaches(_starting, Listed));
@@ -179,7 +179,7 @@ public sealed class EgressHostTests : IDisposable
         Assert.Equal([s_servers[0]], Reached());
         Assert.True(_rules.Ensure(plan).IsUnchanged);
 
-        EgressHost next = new(_gateway, _clock);
+        EgressHost next = new(_gateway, _clock, NetworkNamespace.Open);
         Assert.Empty(next.Ensure(PlanOf("example.com, *.example.org")).Faults);
         _host.Execute("nft", "flush ruleset");
         Assert.Empty(next.Ensure(plan).Faults);
@@ -217,7 +217,7 @@ public sealed class EgressHostTests : IDisposable
         EgressPlan plan = PlanOf("example.org");
         Assert.Empty(_rules.Ensure(plan).Faults);
         _rules.Learn(_link.Index, Lookup("example.org") with { Aliases = [("cdn.example", TimeSpan.FromHours(1))] });
-        EgressHost next = new(_gateway, _clock);
+        EgressHost next = new(_gateway, _clock, NetworkNamespace.Open);
         Assert.Empty(next.Ensure(plan).Faults);
 
         next.Learn(_link.Index, Lookup("cdn.example", s_servers[0]));
@@ -283,7 +283,7 @@ public sealed class EgressHostTests : IDisposable
     private EgressPlan PlanOf(string list)
     {
         IEnumerable<EgressRoute> routes = EgressList.Parse(list).Rules.Select(rule => new EgressRoute(rule));
-        return s_holding with { Filtered = [new(_link, [.. routes], IsRouted: false)], HoldsNewLinks = false };
+        return s_holding with { Filtered = [new(_link, [.. routes])], HoldsNewLinks = false };
     }
 
     private static bool Reaches(TestNamespace container, string address) =>

@@ -40,6 +40,8 @@ internal sealed class SimulatedEgress : IEgressKernel, ISandboxReader
 
     public ImmutableArray<string> FindSavedRulesets() => [];
 
+    public string FindEngineRoot() => "/var/lib/docker";
+
     public IDisposable? WatchLinks(Action changed) => null;
 
     public IEnumerable<int> ListLinks() => Running.Select(one => one.ProcessId);

@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Policy;
 using MeshNet.Simulation.Scenarios;
 
 namespace MeshNet.Simulation.Coincidences;
@@ -46,7 +47,7 @@ internal static class EgressCommands
         "network create -o egress",
         mesh => mesh.Order(
             new CreateNetwork(Network, "10.79.0.0/24", Internal: false, Options: Closed, Labels: Closed.Clear())),
-        (_, host) => Stage.View(host).Networks.Values.Any(one => EgressContainer.ListOf(one.Record) is not null))
+        (_, host) => Stage.View(host).Networks.Values.Any(one => NetworkPolicy.EgressListOf(one.Record) is not null))
     {
         Lifetime = Lifetime.Eventual,
     };

@@ -44,6 +44,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.GetValueOrDefault(containerId)?.HasLostNetwork = false);
 
+    public ImmutableArray<string> ListConfigs(string engineRoot) => [.. engine.Containers.Keys];
+
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
         engine.Containers.GetValueOrDefault(containerId) is { } one
             ? new(one.Name, one.IsRunning, one.StartError, one.HasLostNetwork ? [] : [new(one.NetworkName, [])])

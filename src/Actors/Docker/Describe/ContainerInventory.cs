@@ -63,6 +63,8 @@ internal sealed class ContainerInventory
             [
                 .. byIsMesh[true].Select(endpoint => EndpointId.Parse(endpoint.EndpointId)),
                 .. LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [],
+                .. container.Labels.Keys.Where(key => key == EgressList.Label)
+                    .Select(_ => LocalContainers.StandInOf(container.Id)),
             ],
             [.. local.SelectMany(endpoint => NamesOf(endpoint, container).Select(name => (name, endpoint.NetworkName)))]);
         Replace(container.Id, entry, dns);
@@ -130,7 +132,7 @@ internal sealed class ContainerInventory
         return new(endpoint.NetworkName, network is { Internal: true }, isDualStack, endpoint.Priority);
     }
 
-    /// <param name="Endpoints">On mesh networks.</param>
+    /// <param name="Endpoints">On mesh networks, and the stand-in of a container with an egress list.</param>
     /// <param name="Names">On other networks.</param>
     private sealed record Entry(ImmutableArray<EndpointId> Endpoints, ImmutableArray<(string Name, string Network)> Names)
     {

@@ -98,7 +98,7 @@ public static class EndpointDescription
             && record.Name == described.Name
             && record.Kind == KindOf(known, described)
             && record.ContainerId == described.ContainerId
-            && record.Labels == described.Labels
+            && record.Labels.WithEgress(null) == described.Labels.WithEgress(null)
             && record.Health == described.Health
             && record.Aliases.SequenceEqual(described.Aliases)
             && record.Ports.SequenceEqual(described.Ports)

@@ -63,7 +63,8 @@ public static class LabelChecks
 
     private static bool WouldOpen(string label, string value, NetworkRecord[] networks) => label switch
     {
-        EgressList.Label => networks.Any(network => IsWider(EgressList.Parse(value), EgressContainer.ListOf(network))),
+        EgressList.Label =>
+            networks.Any(network => IsWider(EgressList.Parse(value), NetworkPolicy.EgressListOf(network))),
         EngineNames.AllowLabel => !AllowLabel.Read(value).Rules.IsEmpty
             && networks.Any(network => NetworkPolicy.IsClosed(network.Options, network.Labels)),
         WatchLabel.Name or EngineNames.SeparateDataLabel or EngineNames.TrustImageLabel => false,
@@ -138,9 +139,12 @@ public static class LabelChecks
             {
                 yield return LabelProblems.IngressWithoutNetwork.Raise(name, name);
             }
-            else if (label == EgressList.Label && !isIsolated)
+            else if (label == EgressList.Label)
             {
-                yield return EgressProblems.NotEnforced.Raise(name, (name, why));
+                if (stackOwner is not null || container.NetworkMode == "host")
+                {
+                    yield return EgressProblems.NotEnforced.Raise(name, (name, why));
+                }
             }
             else if (stackOwner is null ? IsAboutAccess(label) && !isIsolated : !LabelNames.IsForJoining(label))
             {
