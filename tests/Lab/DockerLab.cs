@@ -44,7 +44,7 @@ public sealed class DockerLab : IAsyncLifetime
     /// <summary>How many are to be dealt out: each is to have a host.</summary>
     private static int Engines => (Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "").Split(',').Length;
 
-    private string Prefix => _prefix ?? throw new InvalidOperationException("the lab is not up: call InitializeAsync first");
+    public string Prefix => _prefix ?? throw new InvalidOperationException("the lab is not up: call InitializeAsync first");
 
     /// <summary>A lab of its own beside the pooled ones, for a test that leaves nothing as it was.</summary>
     public static DockerLab Another(int hosts, params string[] options) => new(isPooled: false, hosts, options);
