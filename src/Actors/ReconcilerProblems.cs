@@ -13,10 +13,11 @@ public static class ReconcilerProblems
             + "program often holds the VXLAN port: `ss -lun sport = :7948`. If WireGuard fails, nothing is sent in clear. Direct mode needs `CONFIG_NFT_FWD_NETDEV`.",
     };
 
-    public static readonly ProblemType<string> Stalled = new("reconciler-stalled", Severity.Critical, "{part}: a kernel operation hangs", Remedy.Fix("systemctl restart meshnet"))
+    public static readonly ProblemType<string> Stalled = new(
+        DaemonFault.TaskFailed,
+        "{part}: a kernel operation hangs", Remedy.Fix("systemctl restart meshnet"))
     {
         Delay = TimeSpan.FromSeconds(25),
-        Help = "Changes do not reach the kernel. Another program may hold the iptables lock. A restart does not affect containers.",
     };
 
     public static readonly ProblemType<(string part, string count, string repair)> Repaired = new(

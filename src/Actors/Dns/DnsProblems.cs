@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Mesh;
+
 namespace MeshNet.Actors.Dns;
 
 /// <summary>Problems with the DNS and the virtual IPs of this host's containers.</summary>
@@ -43,11 +45,10 @@ public static class DnsProblems
     };
 
     public static readonly ProblemType<(string action, string reason)> StateUnsaved = new(
-        "dns-state-unsaved",
-        Severity.Warning,
+        MeshProblems.StoreUnwritable,
         "the list of containers that use the mesh's DNS cannot be {action}, so they will lose it when the daemon restarts: {reason}",
         Remedy.Inspect("df /run"))
     {
-        Help = "The run directory is full or read-only. The problem ends when the next container starts or stops.",
+        Severity = Severity.Warning,
     };
 }

@@ -93,20 +93,15 @@ public static class DockerProblems
     {
         Delay = TimeSpan.FromSeconds(2),
         Help = "The container was started again before the daemon could restore its network. The command connects it "
-            + "with its aliases and addresses. If you disconnected it on purpose while the daemon was down, connect "
-            + "and disconnect it once more.",
+            + "with its aliases and addresses. If those had not been saved, create the container again. If you "
+            + "disconnected it on purpose while the daemon was down, connect and disconnect it once more.",
     };
 
     public static readonly ProblemType<(string container, string network)> NetworkSettingsLost = new(
-        "container-network-settings-lost",
-        Severity.Critical,
+        NetworkLost,
         "container {container} has lost network {network} with any aliases and fixed address, as happens on Docker 29 "
             + "when a start fails",
-        Remedy.Steps("create the container again, for example with 'docker compose up -d --force-recreate'"))
-    {
-        Help = "It happened before the daemon had saved the container's settings. The problem also ends when you "
-            + "connect the container to the network by hand.",
-    };
+        Remedy.Steps("create the container again, for example with 'docker compose up -d --force-recreate'"));
 
     public static readonly ProblemType<string> PortsClosed = new(
         "container-ports-closed",

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
@@ -29,9 +30,12 @@ public sealed record IngressPortStatus(IngressService Service, IngressRoute Rout
 public static class IngressProblems
 {
     public static readonly ProblemType<(string port, string service, string reason)> PortUnavailable = new(
-        "ingress-port-unavailable", Severity.Critical, "port {port} is not forwarded to the service {service} on this host: it {reason}", Remedy.Inspect("meshnet ingress ls"))
+        "ingress-port-unavailable",
+        Severity.Critical,
+        "port {port} is not forwarded to the service {service} on this host: it {reason}", Remedy.Inspect("meshnet ingress ls"))
     {
-        Help = "Another program or container has the port. The daemon binds it within 5 s after it is free.",
+        Help = "Another program or container has the port, or some ports of the range. The daemon binds a port "
+            + "within 5 s after it is free.",
     };
 
     public static readonly ProblemType<(string port, string container, string reason)> ContainerUnreachable = new(
@@ -74,13 +78,11 @@ public static class IngressProblems
     };
 
     public static readonly ProblemType<(string port, string service, string host)> UnknownHost = new(
-        "ingress-host-unknown",
-        Severity.Warning,
+        LabelProblems.Invalid,
         "port {port} of the service {service} is for {host}, but the mesh has no such host or edge",
         Remedy.Inspect("meshnet node ls"))
     {
-        Help = "Correct the name after the `@` in the label `meshnet.ingress`, let that host join, or give a host that name with the setting `host-name`. "
-            + "`meshnet edge ls` lists the edges.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string port, string container, string hosts, string entry)> NotPublic = new(
@@ -101,7 +103,8 @@ public static class IngressProblems
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "Two services ask for the same ingress port, and only one of them gets it.",
+        Help = "Two services ask for the same ingress port, or for ranges that overlap. The earlier one keeps its "
+            + "ports, and the later one gets none. All containers of one service need the same range.",
     };
 
     public static readonly ProblemType<(string container, string port, string service)> EdgesDiffer = new(
@@ -126,24 +129,18 @@ public static class IngressProblems
     };
 
     public static readonly ProblemType<(string port, string container, string other, string service)> Overlap = new(
-        "ingress-range-overlap",
-        Severity.Critical,
+        PortConflict,
         "{port} is not forwarded to container {container}, because it overlaps {other} of the service {service}",
-        Remedy.Inspect("meshnet ingress ls"))
-    {
-        Help = "The earlier claim keeps its ports, and the later one gets none. Choose other ports in the label "
-            + "`meshnet.ingress`. All containers of one service need the same range.",
-    };
+        Remedy.Inspect("meshnet ingress ls"));
 
     public static readonly ProblemType<(string range, string ports)> RangeIncomplete = new(
-        "ingress-range-incomplete",
-        Severity.Warning,
+        PortUnavailable,
         "the ingress range {range} is open except for {ports}, which this host already uses",
         Remedy.Inspect("ss -lntup"))
     {
+        Severity = Severity.Warning,
         // A UDP client has a port for a moment, too.
         Delay = TimeSpan.FromSeconds(10),
-        Help = "A program or a published container on this host keeps its port. Move it, or choose another range.",
     };
 
     public static readonly ProblemType<(string port, string container, string reason)> NotServed = new(
@@ -154,17 +151,17 @@ public static class IngressProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         Help = "The second port in `meshnet.ingress=HOSTPORT:PORT` must be one on which the server listens, at "
-            + "0.0.0.0. A server that listens at its hostname needs a network with `single-interface=true`.",
+            + "0.0.0.0. A server that listens at its hostname needs a network with `single-interface=true`. One "
+            + "that listens nowhere may still be starting, which is only a notice.",
     };
 
     public static readonly ProblemType<(string port, string container, string reason)> NoListener = new(
-        "ingress-no-listener",
-        Severity.Notice,
+        NotServed,
         "ingress port {port} has no server: container {container} {reason}",
         Remedy.Inspect("docker logs {container}"))
     {
+        Severity = Severity.Notice,
         Delay = TimeSpan.FromSeconds(15),
-        Help = "The server may still be starting. With a health check, other containers get the connections meanwhile.",
     };
 
     public static readonly ProblemType<(string port, string count, string container)> Crashing = new(

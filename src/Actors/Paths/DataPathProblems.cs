@@ -3,20 +3,23 @@ namespace MeshNet.Actors.Paths;
 public static class DataPathProblems
 {
     public static readonly ProblemType<(string port, string where)> VxlanBlocked = new(
-        "vxlan-blocked", Severity.Critical, "containers' packets (VXLAN, UDP {port}) are dropped {where}, although gossip gets through", Remedy.Inspect("meshnet doctor"))
+        "port-blocked",
+        Severity.Critical,
+        "containers' packets (VXLAN, UDP {port}) are dropped {where}, although gossip gets through", Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(5),
-        Help = "A firewall on one of the hosts, or between them, drops the VXLAN port. Doctor prints the rule that opens it. See "
+        Help = "A firewall on one of the hosts, or between them, drops the port of VXLAN, WireGuard or gossip. "
+            + "Doctor prints the rule that opens it. A WireGuard handshake needs both directions, so a one-way drop "
+            + "soon shows as both, and nothing is sent in clear. See "
             + "/usr/share/doc/meshnet/docs/operations/firewall.md.",
     };
 
     public static readonly ProblemType<(string port, string where)> WireGuardBlocked = new(
-        "wireguard-blocked", Severity.Critical, "packets of encrypted networks (WireGuard, UDP {port}) are dropped {where}, although gossip gets through",
+        VxlanBlocked,
+        "packets of encrypted networks (WireGuard, UDP {port}) are dropped {where}, although gossip gets through",
         Remedy.Inspect("meshnet doctor"))
     {
         Delay = TimeSpan.FromSeconds(5),
-        Help = "A firewall drops the WireGuard port, or the handshake fails. A handshake needs both directions, so a one-way drop soon shows as both. Nothing is sent in "
-            + "clear.",
     };
 
     public static readonly ProblemType<string> DirectBlocked = new(

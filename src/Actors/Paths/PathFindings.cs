@@ -21,8 +21,10 @@ internal sealed class PathFindings(ILoggingAdapter log)
             // One problem for each kind of path: one firewall rule blocks the paths to all hosts.
             .. state.Blocked.Where(blocked => view.Nodes.ContainsKey(blocked.Peer)).GroupBy(blocked => blocked.Path).OrderBy(same => same.Key).Select(same => same.Key switch
             {
-                ProbePath.Vxlan => DataPathProblems.VxlanBlocked.Raise("", (port: $"{underlay?.VxlanPort}", where: Where(view, same))),
-                ProbePath.WireGuard => DataPathProblems.WireGuardBlocked.Raise("", (port: $"{wireGuardPort}", where: Where(view, same))),
+                ProbePath.Vxlan => DataPathProblems.VxlanBlocked.Raise(
+                    "vxlan", (port: $"{underlay?.VxlanPort}", where: Where(view, same))),
+                ProbePath.WireGuard => DataPathProblems.WireGuardBlocked.Raise(
+                    "wireguard", (port: $"{wireGuardPort}", where: Where(view, same))),
                 _ => DataPathProblems.DirectBlocked.Raise("", Where(view, same)),
             }),
             .. mtuError is not null && state.Tunnels is not null && underlay?.LinkMtu is not null ? [PathProblems.PathMtuUnknown.Raise("", mtuError)] : (Problem[])[],

@@ -11,8 +11,10 @@ public static class ProblemFilter
     {
         ImmutableArray<OpenProblem> reported = board.Read();
         // A cause that is still delayed already hides its effects, or they would show first and then be replaced.
-        ILookup<string, string> subjects = reported.ToLookup(open => open.Problem.Type.Code, open => open.Problem.Subject);
-        ILookup<string, ProblemCause> active = causes.Where(cause => subjects.Contains(cause.Cause.Code))
+        // A lighter case of its code explains nothing.
+        ILookup<(string, Severity), string> subjects =
+            reported.ToLookup(open => KindOf(open.Problem.Type), open => open.Problem.Subject);
+        ILookup<string, ProblemCause> active = causes.Where(cause => subjects.Contains(KindOf(cause.Cause)))
             .SelectMany(cause => cause.Effects, (cause, effect) => (effect.Code, cause))
             .ToLookup(pair => pair.Code, pair => pair.cause);
         Problem[] lasting = [.. reported.Where(open => open.Age >= open.Problem.Type.Delay).Select(open => open.Problem).Distinct()];
@@ -20,8 +22,11 @@ public static class ProblemFilter
         return
         [
             .. lasting.Concat(board.Notices.Where(notice => !keys.Contains(notice.Key)))
-                .Where(problem => !active[problem.Type.Code].Any(cause => !cause.IsPerSubject || subjects[cause.Cause.Code].Contains(problem.Subject)))
+                .Where(problem => !active[problem.Type.Code].Any(
+                    cause => !cause.IsPerSubject || subjects[KindOf(cause.Cause)].Contains(problem.Subject)))
                 .OrderByDescending(problem => problem.Type.Severity),
         ];
     }
+
+    private static (string, Severity) KindOf(ProblemType type) => (type.Code, type.Severity);
 }

@@ -112,7 +112,8 @@ public static class Instruments
         read.Gauge("meshnet.problems", "Problems that 'meshnet status' lists.", now => new() { now.Status.Problems.Length });
         // A family of its own: as samples of meshnet_problems they would double its sum and repeat its alerts.
         read.Gauge("meshnet.problems.by_code", "Problems by code and severity (warning or critical). A code without problems has no sample.", now =>
-            Values.Of(now.Problems.CountBy(problem => problem.Type), type => new() { { type.Value, "code", type.Key.Code, "severity", Label.Of(type.Key.Severity) } }));
+            Values.Of(now.Problems.CountBy(problem => (problem.Type.Code, problem.Type.Severity)),
+                type => new() { { type.Value, "code", type.Key.Code, "severity", Label.Of(type.Key.Severity) } }));
         read.Gauge("meshnet.docker.up", "1 while this host's Docker engine is reachable, else 0.", now => new() { now.Told?.Docker?.Reachable });
         read.Counter("meshnet.netlink.requests", "Netlink requests sent to the kernel.", _ => new() { NetlinkCounters.Requests });
         read.Counter("meshnet.netlink.errors", "Netlink requests that failed. ENOENT and EEXIST are often expected.", _ =>

@@ -17,30 +17,43 @@ public static class DoctorProblems
         Remedy.Steps("install libnftables 0.9.8 or later, and all netfilter modules of the running kernel; after a kernel upgrade, reboot"));
 
     public static readonly ProblemType<string> NoWireGuard = new(
-        "wireguard-missing", Severity.Notice, "containers of this host cannot be in encrypted networks", Remedy.Steps("{advice}"));
+        TunnelProblems.Unavailable,
+        "containers of this host cannot be in encrypted networks", Remedy.Steps("{advice}"));
 
-    public static readonly ProblemType<NoValues> NoSystemd = new(
-        "boot-order-unknown", Severity.Notice,
-        "this host was not booted by systemd, so the order of its services is unknown",
-        Remedy.Steps("make sure that 'meshnet node' starts before dockerd"));
+    public static readonly ProblemType<NoValues> UnitDisabled = new(
+        "unit-misconfigured",
+        Severity.Warning,
+        "meshnet.service does not start at boot", Remedy.Fix("systemctl enable meshnet.service"))
+    {
+        Help = "The daemon must start at boot, before dockerd, and in the host's mount namespace. Doctor says what "
+            + "the unit lacks.",
+    };
 
     public static readonly ProblemType<NoValues> NoUnit = new(
-        "unit-missing", Severity.Warning,
+        UnitDisabled,
         "there is no unit meshnet.service: after a boot the daemon does not run, and dockerd waits 15 s for each call to it",
         Remedy.Steps("install the units as /usr/share/doc/meshnet/docs/getting-started/install.md says, then 'systemctl enable --now meshnet'"));
 
-    public static readonly ProblemType<NoValues> UnitDisabled = new(
-        "unit-disabled", Severity.Warning, "meshnet.service does not start at boot", Remedy.Fix("systemctl enable meshnet.service"));
+    public static readonly ProblemType<NoValues> NoSystemd = new(
+        UnitDisabled,
+        "this host was not booted by systemd, so the order of its services is unknown",
+        Remedy.Steps("make sure that 'meshnet node' starts before dockerd"))
+    {
+        Severity = Severity.Notice,
+    };
 
     public static readonly ProblemType<NoValues> UnitUnordered = new(
-        "unit-unordered", Severity.Warning,
+        UnitDisabled,
         "meshnet.service is not ordered before docker.service: at boot, dockerd waits 15 s for each of its networks and containers fail to start",
         Remedy.Steps("add Before=docker.service to the unit, then 'systemctl daemon-reload'"));
 
     public static readonly ProblemType<NoValues> UnitHidesMounts = new(
-        "unit-hides-mounts", Severity.Critical,
+        UnitDisabled,
         "the unit gives the daemon its own mount namespace, in which it cannot see Docker's network namespaces",
-        Remedy.Steps("remove PrivateMounts= and ProtectSystem= from the unit, then 'systemctl daemon-reload' and 'systemctl restart meshnet'"));
+        Remedy.Steps("remove PrivateMounts= and ProtectSystem= from the unit, then 'systemctl daemon-reload' and 'systemctl restart meshnet'"))
+    {
+        Severity = Severity.Critical,
+    };
 
     public static readonly ProblemType<NoValues> ClockUnsynchronized = new(
         "clock-unsynchronized", Severity.Notice,
@@ -48,7 +61,7 @@ public static class DoctorProblems
         Remedy.Steps("timedatectl set-ntp true; with chrony: chronyc makestep"));
 
     public static readonly ProblemType<(string host, string offset)> ClockOffset = new(
-        "clock-offset", Severity.Notice,
+        ClockUnsynchronized,
         "the clock of {host} is {offset} this host's; the mesh does not depend on it, but their logs are hard to compare",
         Remedy.Steps("on the host whose clock is wrong (check with 'date'): timedatectl set-ntp true; with chrony: chronyc makestep"));
 
@@ -75,13 +88,21 @@ public static class DoctorProblems
         "firewall-untested", Severity.Warning, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables"));
 
     public static readonly ProblemType<(string cause, Ports ports, string command)> PortsUntested = new(
-        "ports-untested", Severity.Notice, "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"));
+        "ports-untested",
+        Severity.Notice,
+        "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"))
+    {
+        Help = "No other host or client could test a port or the advertised address. Run doctor again when one is "
+            + "connected.",
+    };
 
     public static readonly ProblemType<(string cause, int port, string command)> ClientPortUntested = new(
-        "client-port-untested", Severity.Notice, "{cause}, and no client is connected to show that UDP {port} is open", Remedy.Fix("{command}"));
+        PortsUntested,
+        "{cause}, and no client is connected to show that UDP {port} is open", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string cause, int port, string command)> PortClosed = new(
-        "port-closed", Severity.Critical, "{cause}, and UDP {port} arrives from no other host", Remedy.Fix("{command}"));
+        DataPathProblems.VxlanBlocked,
+        "{cause}, and UDP {port} arrives from no other host", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string nat, string hosts, string advice)> NeedsRelay = new(
         "relay-needed", Severity.Notice, "{nat}; traffic to {hosts} needs a relay", Remedy.Steps("{advice}"));
@@ -93,7 +114,7 @@ public static class DoctorProblems
             + "address is right, forward and open MeshNet's ports"));
 
     public static readonly ProblemType<string> ExternalUntested = new(
-        "external-address-untested", Severity.Notice,
+        PortsUntested,
         "this host advertises {address}, which may be wrong: no host at another site could test it",
         Remedy.Steps("compare it with this host's public address, and run doctor again when such a host has joined"));
 
@@ -101,12 +122,13 @@ public static class DoctorProblems
         PathProblems.NoPath, "containers' packets have no path to {host}", Remedy.Steps("{advice}"));
 
     public static readonly ProblemType<(string host, IPEndPoint address, string error, string commands)> GossipTcpBlocked = new(
-        "gossip-tcp-blocked", Severity.Critical,
+        DataPathProblems.VxlanBlocked,
         "no TCP connection to {host} ({address}): {error}; large messages do not get through",
         Remedy.Steps("on {host}, run the one for its firewall: {commands}"));
 
     public static readonly ProblemType<string> PeerLate = new(
-        "peer-ports-untested", Severity.Notice, "the daemon of {host} did not report in time, so its UDP ports are not fully tested", Remedy.Steps("try again in a moment"));
+        PortsUntested,
+        "the daemon of {host} did not report in time, so its UDP ports are not fully tested", Remedy.Steps("try again in a moment"));
 
     public static readonly ProblemType<(string host, string command, int port)> TunnelSilent = new(
         DataPathProblems.WireGuardBlocked,
@@ -122,7 +144,7 @@ public static class DoctorProblems
         Remedy.Steps("{advice}"));
 
     public static readonly ProblemType<(int port, string host, string command)> GossipLostInbound = new(
-        "gossip-udp-blocked", Severity.Critical,
+        DataPathProblems.VxlanBlocked,
         "UDP {port} from {host} does not arrive here: 'nft list ruleset' shows the local rules; if none drops it, check the network between the hosts",
         Remedy.Fix("{command}"));
 
@@ -186,8 +208,8 @@ public static class DoctorProblems
     /// <summary>Those with a code of their own. The others say more about a problem that the daemon reports too.</summary>
     public static ImmutableArray<ProblemType> All { get; } =
     [
-        KernelFeature, TableRefused, NoWireGuard, NoSystemd, NoUnit, UnitDisabled, UnitUnordered, UnitHidesMounts, ClockUnsynchronized, ClockOffset, Networkd,
-        StaleObjects, FirewallUntested, PortsUntested, PortClosed, NeedsRelay, GossipTcpBlocked, PeerLate, PingsBlocked, NarrowPath, GossipLostInbound,
-        ClientPortUntested, DaemonUnavailable, ExternalWrong, ExternalUntested,
+        KernelFeature, TableRefused, UnitDisabled, ClockUnsynchronized, Networkd,
+        StaleObjects, FirewallUntested, PortsUntested, NeedsRelay, PingsBlocked, NarrowPath,
+        DaemonUnavailable, ExternalWrong,
     ];
 }

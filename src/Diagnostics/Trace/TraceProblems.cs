@@ -9,56 +9,74 @@ namespace MeshNet.Diagnostics.Trace;
 public static class TraceProblems
 {
     public static readonly ProblemType<string> NotRunning = new(
-        "container-not-running", Severity.Critical, "{container} is not running", Remedy.Fix("docker start {container}"));
+        "container-not-running",
+        Severity.Critical,
+        "{container} is not running", Remedy.Fix("docker start {container}"))
+    {
+        Help = "The container is stopped or paused.",
+    };
 
     public static readonly ProblemType<string> Paused = new(
-        "container-paused", Severity.Critical, "{container} is paused, so its programs do not respond", Remedy.Fix("docker unpause {container}"));
+        NotRunning,
+        "{container} is paused, so its programs do not respond", Remedy.Fix("docker unpause {container}"));
 
     public static readonly ProblemType<(string container, string network)> NoInterface = new(
-        "container-lacks-interface", Severity.Critical, "{container} has no interface on network {network}", Remedy.Fix("docker restart {container}"));
+        DriverProblems.InterfaceMissing,
+        "{container} has no interface on network {network}", Remedy.Fix("docker restart {container}"));
 
     public static readonly ProblemType<(string link, string container, int process)> InterfaceDown = new(
-        "container-interface-down", Severity.Critical, "{link} of {container} is down", Remedy.Fix("nsenter -t {process} -n ip link set {link} up"));
+        "container-interface-altered",
+        Severity.Critical,
+        "{link} of {container} is down", Remedy.Fix("nsenter -t {process} -n ip link set {link} up"))
+    {
+        Help = "Something in the container has changed the state, MAC, addresses, routes, neighbours or MTU of its "
+            + "interface. Trace prints the command that undoes it.",
+    };
 
     public static readonly ProblemType<(string link, string container, string actual, string mac, int process)> MacChanged = new(
-        "container-mac-changed", Severity.Critical,
+        InterfaceDown,
         "{link} of {container} has the MAC {actual}, but the mesh knows it by {mac}, so its frames are dropped as spoofed",
         Remedy.Fix("nsenter -t {process} -n ip link set {link} address {mac}"));
 
     public static readonly ProblemType<(string link, string container, string address, int process, string length)> AddressLost = new(
-        "container-address-lost", Severity.Critical,
+        InterfaceDown,
         "{link} of {container} has lost its address {address}",
         Remedy.Fix("nsenter -t {process} -n ip address add {address}/{length} dev {link}"));
 
     public static readonly ProblemType<(string container, string peer, string address, string command)> AddressTaken = new(
-        "container-has-peer-address", Severity.Critical, "{container} has the address of {peer} itself, {address}, and so talks to itself", Remedy.Fix("{command}"));
+        InterfaceDown,
+        "{container} has the address of {peer} itself, {address}, and so talks to itself", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string container, string address, string link, string where, string command)> NoRoute = new(
-        "container-route-missing", Severity.Critical, "{container} has no route to {address} over {link}: packets go {where}", Remedy.Fix("{command}"));
+        InterfaceDown,
+        "{container} has no route to {address} over {link}: packets go {where}", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string container, string address, string actual, string peer, string mac, int process, string link)> StaticNeighbour = new(
-        "container-static-neighbour", Severity.Critical,
+        InterfaceDown,
         "{container} has a static neighbour entry that maps {address} to {actual}, but {peer} has {mac}",
         Remedy.Fix("nsenter -t {process} -n ip neigh del {address} dev {link}"));
 
     public static readonly ProblemType<(string link, string container, int mtu, int peerMtu, int process)> MtuChanged = new(
-        "container-mtu-changed", Severity.Critical,
+        InterfaceDown,
         "{link} of {container} has an MTU of {mtu} bytes, but its veth peer has {peerMtu}: larger packets are lost",
         Remedy.Fix("nsenter -t {process} -n ip link set {link} mtu {peerMtu}"));
 
     public static readonly ProblemType<(string container, string address, string mac)> PortRules = new(
-        "port-rules-wrong", Severity.Critical,
+        "kernel-drift",
+        Severity.Critical,
         "the rules on the port of {container} drop what it sends from its own address {address} and MAC {mac}",
-        Remedy.Fix("systemctl restart meshnet"));
+        Remedy.Fix("systemctl restart meshnet"))
+    {
+        Help = "A link, a rule, or an FDB or neighbour entry of MeshNet is missing or has been changed.",
+    };
 
     public static readonly ProblemType<(string link, string state)> LinkBroken = new(
-        "overlay-link-broken", Severity.Critical, "{link} is {state}", Remedy.Fix("systemctl restart meshnet"));
+        PortRules,
+        "{link} is {state}", Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string container, string reason)> PeerWithheld = new(
-        "peer-withheld", Severity.Critical, "nothing is sent to {container}: {reason}", Remedy.Inspect("meshnet status"))
-    {
-        Help = "This host leaves the container out of its forwarding tables on purpose. Its status has a problem with the same reason, and the remedy.",
-    };
+        DriverProblems.EndpointWithheld,
+        "nothing is sent to {container}: {reason}", Remedy.Inspect("meshnet status"));
 
     public static readonly ProblemType<(string host, string container, string known, string owner, string actual)> NotReplicated = new(
         "peer-outdated", Severity.Critical,
@@ -69,7 +87,7 @@ public static class TraceProblems
     };
 
     public static readonly ProblemType<(string kind, string key, string container, string right)> EntryMissing = new(
-        "forwarding-entry-missing", Severity.Critical,
+        PortRules,
         "there is no {kind} entry for {key}, so nothing reaches {container}: it should say {right}",
         Remedy.Fix("systemctl restart meshnet"));
 
@@ -77,7 +95,8 @@ public static class TraceProblems
         EntryMissing, "the {kind} entry for {key} says {actual}, but {container} is at {right}", Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string container, string address, string backend)> VirtualIpRule = new(
-        "virtual-ip-rule-missing", Severity.Critical, "{container} has no NAT rule that leads from {address} to {backend}", Remedy.Fix("systemctl restart meshnet"));
+        PortRules,
+        "{container} has no NAT rule that leads from {address} to {backend}", Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string peer, string container, int bytes, string advice)> LargePingsLost = new(
         DoctorProblems.NarrowPath, "{peer} answers small pings from {container}, but none of {bytes} bytes", Remedy.Steps("{advice}"));
@@ -95,20 +114,22 @@ public static class TraceProblems
     public static readonly ProblemType<string> ClientSilent = new(
         "client-silent", Severity.Warning, "client {client} does not answer pings", Remedy.Steps("wake the device, and allow pings in its firewall"));
 
-    public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
-        "pings-denied", Severity.Warning,
-        "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
-        Remedy.Inspect("meshnet policy ls"))
-    {
-        Help = "The policy allows this container no port either, so there is no connection to test.",
-    };
-
     public static readonly ProblemType<(string peer, string port, string container)> PortDenied = new(
-        "port-denied", Severity.Critical,
+        "policy-denied",
+        Severity.Critical,
         "the policy of {peer} denies {port} from {container}",
         Remedy.Inspect("meshnet policy explain {container} {peer} {port}"))
     {
-        Help = "That command prints the label `meshnet.allow` that would allow the connection.",
+        Help = "`meshnet policy explain` prints the label `meshnet.allow` that would allow the connection. If the "
+            + "policy allows no port and no pings, the path cannot be tested.",
+    };
+
+    public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
+        PortDenied,
+        "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
+        Remedy.Inspect("meshnet policy ls"))
+    {
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string container, string reason)> NotListening = new(
@@ -148,10 +169,17 @@ public static class TraceProblems
         PathProblems.NoPath, "{host} has no path to {peer}", Remedy.Steps("{advice}"));
 
     public static readonly ProblemType<(string link, string host, string address)> UnderlayDown = new(
-        "underlay-interface-down", Severity.Critical, "{link} of {host}, which has its address {address}, is down", Remedy.Fix("ip link set {link} up"));
+        "underlay-altered",
+        Severity.Critical,
+        "{link} of {host}, which has its address {address}, is down", Remedy.Fix("ip link set {link} up"))
+    {
+        Help = "A host's interface, route or static neighbour entry cuts it off from another host. Trace prints the "
+            + "command that repairs it.",
+    };
 
     public static readonly ProblemType<(string host, string peer, string command)> RouteRejects = new(
-        "underlay-route-wrong", Severity.Critical, "{host} has a route that rejects packets for {peer}", Remedy.Fix("ip route del {command}"));
+        UnderlayDown,
+        "{host} has a route that rejects packets for {peer}", Remedy.Fix("ip route del {command}"));
 
     public static readonly ProblemType<(string peer, string host, string command)> RouteOverrides = new(
         RouteRejects, "{peer} cannot be reached from {host}, where a route overrides the link that they share", Remedy.Fix("ip route del {command}"));
@@ -160,12 +188,12 @@ public static class TraceProblems
         RouteRejects, "{host} has no route to {peer}", Remedy.Steps("see 'ip route', and add the route to that host"));
 
     public static readonly ProblemType<(string host, string peer, string other)> NoTunnel = new(
-        "tunnel-missing", Severity.Critical,
+        PathProblems.NoPath,
         "{host} has no tunnel to {peer}: WireGuard is missing on one of the two, or could not be set up",
         Remedy.Steps("see 'meshnet status', and the same on {other}"));
 
     public static readonly ProblemType<(string host, int port, string peer, string command)> HostFirewallOutbound = new(
-        "host-firewall-drops", Severity.Critical,
+        DataPathProblems.VxlanBlocked,
         "firewall rules on {host} drop UDP {port} to {peer}, which carries the containers' packets: 'nft list ruleset' shows them",
         Remedy.Fix("{command}"));
 
@@ -173,7 +201,7 @@ public static class TraceProblems
         HostFirewallOutbound, "firewall rules on {host} drop all packets from {peer} ({address}): 'nft list ruleset' shows them", Remedy.Fix("{command}"));
 
     public static readonly ProblemType<(string peer, string host, string command)> StaticNextHop = new(
-        "underlay-static-neighbour", Severity.Critical,
+        UnderlayDown,
         "{peer} cannot be reached from {host}, which has a static neighbour entry for the next hop",
         Remedy.Fix("ip neigh del {command}"));
 
@@ -183,7 +211,7 @@ public static class TraceProblems
         Remedy.Steps("check that {other} is up, and the network between the two; the same 'meshnet trace' there checks its own firewall"));
 
     public static readonly ProblemType<(string host, string peer, string address)> SenderRefused = new(
-        "vxlan-sender-refused", Severity.Critical,
+        PortRules,
         "{host} refuses VXLAN packets from {peer}: its rules do not have {address} among the members' addresses",
         Remedy.Fix("systemctl restart meshnet"));
 
@@ -207,9 +235,9 @@ public static class TraceProblems
     /// <summary>Those with a code of their own. The others say more about a problem that the daemon reports too.</summary>
     public static ImmutableArray<ProblemType> All { get; } =
     [
-        NotRunning, Paused, NoInterface, InterfaceDown, MacChanged, AddressLost, AddressTaken, NoRoute, StaticNeighbour, MtuChanged, PortRules, LinkBroken, PeerWithheld,
-        NotReplicated, EntryMissing, VirtualIpRule, PingsDenied, PingsIgnored, ContainerFirewall, ForeignTable, Unexplained, HostSilent, UnderlayDown, RouteRejects,
-        NoTunnel, HostFirewallOutbound, StaticNextHop, SenderRefused, ClientNotConfigured, ClientNotConnected, ClientSilent,
+        NotRunning, InterfaceDown, PortRules,
+        NotReplicated, PingsIgnored, ContainerFirewall, ForeignTable, Unexplained, HostSilent, UnderlayDown,
+        ClientNotConfigured, ClientNotConnected, ClientSilent,
         PortDenied, NotListening, ConnectionFailed,
     ];
 }

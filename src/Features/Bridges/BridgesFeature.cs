@@ -8,7 +8,7 @@ namespace MeshNet.Features.Bridges;
 public static class BridgesFeature
 {
     public static readonly Feature Routes = new(Open, new ProblemFeature(
-        "Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated, BridgeProblems.StrictReversePath]))
+        "Routes", [BridgeProblems.NoRoute, BridgeProblems.ExportOutdated]))
     {
         Service = mesh => new MeshBridges(mesh),
         Routes = control => new ExportRoutes(control),

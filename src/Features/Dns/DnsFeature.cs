@@ -11,7 +11,6 @@ public static class DnsFeature
             "DNS and virtual IPs",
             [
                 DnsProblems.Missing, DnsProblems.Bypassed, DnsProblems.VirtualIpsFailed, DnsProblems.VirtualIpMissing,
-                DnsProblems.StateUnsaved,
             ]))
     {
         Question = new("the DNS service", parts => parts.Of<DnsActor>(), new GetDnsStatus()),

@@ -19,22 +19,21 @@ public static class DockerFeature
             DockerProblems.Unreachable, DockerProblems.NetworkMissing, DockerProblems.NetworkNameTaken, DockerProblems.NetworkRefused, DockerProblems.NetworkNotRemoved,
             DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined, DockerProblems.Ignored,
             DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference, DockerProblems.StaleSubnet,
-            DockerProblems.NetworkLost, DockerProblems.NetworkSettingsLost, DockerProblems.PortsClosed,
+            DockerProblems.NetworkLost, DockerProblems.PortsClosed,
             DockerProblems.Reconnected, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),
         new ProblemFeature(
             "Labels",
             [
-                LabelProblems.Invalid, LabelProblems.Ignored, LabelProblems.AttachFailed, LabelProblems.EntryIgnored, LabelProblems.IngressWithoutNetwork,
+                LabelProblems.Invalid, LabelProblems.AttachFailed,
                 LabelProblems.PortOfSender, LabelProblems.FromImage, LabelProblems.RanEarly,
-                LabelProblems.StartsUnwatched,
             ]),
         new ProblemFeature(
             "Containers",
             [
-                ContainerProblems.NamesOmitted, ContainerProblems.PortsOmitted, ContainerProblems.HostsFileUnwritable, ContainerProblems.NotInspected,
-                ContainerProblems.NotUpdated, ContainerProblems.StopsUnwatched, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
+                ContainerProblems.NotInspected,
+                ContainerProblems.NotUpdated, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
                 ContainerProblems.DataSplit,
             ]))
     {

@@ -8,8 +8,7 @@ internal static class EgressObstacles
 {
     private static readonly ProblemType[] s_ipv4 =
     [
-        GatewayProblems.ForwardingOff, FirewallProblems.InterfaceNotForwarding, FirewallProblems.DockerRulesMissing,
-        FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.EgressRestricted,
+        FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.EgressRestricted,
         FirewallProblems.NoMasquerade,
     ];
 
@@ -40,10 +39,15 @@ internal static class EgressObstacles
     {
         if (AddressText.Address(ends.To.Endpoint)?.AddressFamily == AddressFamily.InterNetwork)
         {
-            return s_ipv4.Any(type => type.Code == problem.Code);
+            return s_ipv4.Any(type => type.Code == problem.Code) || StopsForwarding(problem, "ipv4");
         }
 
         bool isConfined = problem.Code == GatewayProblems.Ipv6Confined.Code && problem.Subject == ends.Network;
-        return isConfined || problem.Code == GatewayProblems.Ipv6ForwardingOff.Code;
+        return isConfined || StopsForwarding(problem, "ipv6");
     }
+
+    private static bool StopsForwarding(ProblemDetail problem, string family) =>
+        problem.Code == GatewayProblems.ForwardingOff.Code
+        && problem.Remedy.Contains($"net.{family}.", StringComparison.Ordinal)
+        && problem.Remedy.Contains("forward", StringComparison.Ordinal);
 }

@@ -19,16 +19,15 @@ public static class GatewayFeature
             new HostFirewall(host.Gateway, host.Engine)),
         new ProblemFeature("Egress",
         [
-            GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff, GatewayProblems.Ipv6ForwardingOff,
+            GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff,
             GatewayProblems.OldHost, GatewayProblems.PortMissesServer, GatewayProblems.Ipv6Confined,
             GatewayProblems.RandomPortUnlisted, GatewayProblems.TraefikPortUnlisted,
         ]),
         new ProblemFeature("Firewall",
         [
-            FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.FirewalldBlocks, FirewallProblems.NoMasquerade,
-            FirewallProblems.InterfaceNotForwarding, FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
+            FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.NoMasquerade,
+            FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
             FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops, FirewallProblems.IngressUncovered,
-            FirewallProblems.ConntrackFull,
         ]))
     {
         Question = new("the gateway bridge", parts => parts.Of<GatewayBridgeActor>(), new GetGatewayStatus()),

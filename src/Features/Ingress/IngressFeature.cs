@@ -15,9 +15,9 @@ public static class IngressFeature
             "Ingress",
             [
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
-                IngressProblems.UnknownHost, IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
-                IngressProblems.Overlap, IngressProblems.RangeIncomplete, IngressProblems.NotServed,
-                IngressProblems.NoListener, IngressProblems.EdgesDiffer, IngressProblems.Crashing,
+                IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
+                IngressProblems.NotServed,
+                IngressProblems.EdgesDiffer, IngressProblems.Crashing,
                 IngressProblems.NotPublic, IngressTrace.PortFails,
             ]))
     {

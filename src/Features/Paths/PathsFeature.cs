@@ -12,7 +12,7 @@ public static class PathsFeature
 {
     public static readonly Feature Paths = new(
         Open,
-        new ProblemFeature("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.WireGuardBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
+        new ProblemFeature("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
         new ProblemFeature("Paths in clear", [PrivacyProblems.PathInClear, PrivacyProblems.EarlierVersion, PrivacyProblems.RelayReads]),
         new ProblemFeature("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]))
     {

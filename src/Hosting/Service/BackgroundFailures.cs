@@ -25,7 +25,7 @@ public sealed class BackgroundFailures : IDisposable
         _log.Error(failure.Cause, "{0} failed because of a bug", failure.What);
         if (failure.IsLoop)
         {
-            _problem = DaemonProblems.TaskFailed.Raise(failure.What, (task: failure.What, error: failure.Cause.Message));
+            _problem = DaemonFault.TaskFailed.Raise(failure.What, (task: failure.What, error: failure.Cause.Message));
         }
     }
 }

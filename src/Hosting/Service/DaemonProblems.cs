@@ -2,20 +2,12 @@ namespace MeshNet.Hosting.Service;
 
 public static class DaemonProblems
 {
-    public static readonly ProblemType<(string task, string error)> TaskFailed = new(
-        "task-failed", Severity.Critical, "{task} has stopped because of a bug ({error})", Remedy.Fix("systemctl restart meshnet"))
-    {
-        Help = "A background loop of the daemon crashed. A restart does not affect containers. Please report the bug with the daemon's log.",
-    };
-
     public static readonly ProblemType<(string parts, string seconds)> Stuck = new(
-        "daemon-stuck",
-        Severity.Critical,
+        DaemonFault.TaskFailed,
         "{parts} did not respond within {seconds} s: see the daemon's log; to restart it without disturbing any container, run 'systemctl restart meshnet'",
         Remedy.Fix("systemctl restart meshnet"))
     {
         MessageHasAdvice = true,
-        Help = "The host is overloaded, its disk hangs, or this is a bug. Save the log before the restart.",
     };
 
     public static readonly ProblemType<string> ReloadFailed = new(
@@ -26,9 +18,10 @@ public static class DaemonProblems
     };
 
     public static readonly ProblemType<string> ApplyFailed = new(
-        "settings-not-applied", Severity.Warning, "some of the changed settings could not be applied ({error})", Remedy.Fix("systemctl restart meshnet"))
+        DaemonFault.TaskFailed,
+        "some of the changed settings could not be applied ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
-        Help = "This is a bug. Save the log; the restart does not affect containers.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<string> RestartNeeded = new(

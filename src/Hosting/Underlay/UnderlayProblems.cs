@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Mesh;
+
 namespace MeshNet.Hosting.Underlay;
 
 public static class UnderlayProblems
@@ -32,27 +34,26 @@ public static class UnderlayProblems
     };
 
     public static readonly ProblemType<string> Unreadable = new(
-        "underlay-unreadable", Severity.Warning, "this host's addresses could not be read ({error})", Remedy.Fix("systemctl restart meshnet"))
+        DaemonFault.TaskFailed,
+        "this host's addresses could not be read ({error})", Remedy.Fix("systemctl restart meshnet"))
     {
-        Help = "Until the addresses can be read again, the daemon does not notice if this host's address changes. The usual cause is too many open files.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string address, string @interface, string error)> NotStored = new(
-        "underlay-not-stored",
-        Severity.Warning,
+        MeshProblems.StoreUnwritable,
         "this host's address {address} on {interface} was announced, but will not survive a restart, because it could not be written: {error}",
         Remedy.Inspect("df -h"))
     {
-        Help = "The state database is not writable. Free space or remount; the daemon retries by itself.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string seconds, string error)> Unwatched = new(
-        "underlay-unwatched",
-        Severity.Warning,
+        DaemonFault.TaskFailed,
         "a change of this host's addresses takes up to {seconds} s to be noticed, because the kernel does not report it: {error}",
         Remedy.Fix("systemctl restart meshnet"))
     {
-        Help = "The netlink subscription failed, usually because of too many open files. The daemon polls, and subscribes again by itself.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string count, string host, string hosts)> SameHostName = new(

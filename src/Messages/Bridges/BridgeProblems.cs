@@ -16,11 +16,7 @@ public static class BridgeProblems
     };
 
     public static readonly ProblemType<NoValues> StrictReversePath = new(
-        "strict-rp-filter",
-        Severity.Critical,
+        GatewayProblems.ForwardingOff,
         "this host uses strict reverse path filtering, so containers on networks with -o mode=routed cannot reply to external clients",
-        Remedy.Fix("sysctl -w net.ipv4.conf.all.rp_filter=2"))
-    {
-        Help = "Persist the setting in `/etc/sysctl.d`, and restart the containers: they inherit it when they start.",
-    };
+        Remedy.Fix("sysctl -w net.ipv4.conf.all.rp_filter=2"));
 }

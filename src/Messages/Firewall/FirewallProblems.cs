@@ -13,21 +13,23 @@ public static class FirewallProblems
     };
 
     public static readonly ProblemType<string> EgressBlocked = new(
-        "egress-blocked", Severity.Critical, "the host's firewall drops what containers on {bridge} send to the outside", Remedy.Inspect("nft list ruleset"))
+        "egress-blocked",
+        Severity.Critical,
+        "the host's firewall drops what containers on {bridge} send to the outside", Remedy.Inspect("nft list ruleset"))
     {
         Delay = RepairTime,
-        Help = "The daemon tests containers' outbound traffic with a probe packet, which the firewall dropped. Accept the bridge in every forward chain that drops by default. "
-            + "If you restrict outbound traffic on purpose, accept UDP to 203.0.113.252/30: those probe packets never leave the host.",
+        Help = "The daemon tests containers' outbound traffic with a probe packet, which the firewall dropped. "
+            + "Accept the bridge in every forward chain that drops by default; with firewalld, put it into a zone "
+            + "that forwards. If you restrict outbound traffic on purpose, accept UDP to 203.0.113.252/30: those "
+            + "probe packets never leave the host.",
     };
 
     public static readonly ProblemType<string> FirewalldBlocks = new(
-        "firewalld-blocks-egress",
-        Severity.Critical,
+        EgressBlocked,
         "firewalld rejects what containers on {bridge} send to the outside",
         Remedy.Fix("firewall-cmd --permanent --zone=trusted --add-interface={bridge} && firewall-cmd --reload"))
     {
         Delay = RepairTime,
-        Help = "firewalld forwards traffic only for a bridge whose zone allows that. Docker puts its own bridges into such a zone, unless it runs with `\"iptables\": false`.",
     };
 
     public static readonly ProblemType<string> EgressRestricted = new(
@@ -50,11 +52,9 @@ public static class FirewallProblems
     };
 
     public static readonly ProblemType<string> InterfaceNotForwarding = new(
-        "interface-forwarding-off", Severity.Critical, "{setting} is 0, so containers have no egress or published ports through that interface",
-        Remedy.Fix("sysctl -w {setting}=1"))
-    {
-        Help = "This setting overrides `net.ipv4.ip_forward` for packets that arrive on one interface. systemd-networkd and NetworkManager can set it.",
-    };
+        GatewayProblems.ForwardingOff,
+        "{setting} is 0, so containers have no egress or published ports through that interface",
+        Remedy.Fix("sysctl -w {setting}=1"));
 
     public static readonly ProblemType<NoValues> NoHairpin = new(
         "hairpin-unavailable",
@@ -86,13 +86,11 @@ public static class FirewallProblems
     };
 
     public static readonly ProblemType<(long count, long limit, long larger)> ConntrackFull = new(
-        "conntrack-nearly-full",
-        Severity.Warning,
+        GatewayProblems.ForwardingOff,
         "the host's conntrack table has {count} of {limit} entries, and drops new connections when it is full",
         Remedy.Fix("sysctl -w net.netfilter.nf_conntrack_max={larger}"))
     {
-        Help = "Every connection through a published port, ingress or NAT needs an entry of about 300 bytes. The "
-            + "default limit follows the host's memory. Put the new one into `/etc/sysctl.d` to keep it.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string what, string settings)> DockerTableDrops = new(

@@ -82,17 +82,19 @@ public static class GatewayProblems
     };
 
     public static readonly ProblemType<NoValues> ForwardingOff = new(
-        "ip-forwarding-off", Severity.Critical, "net.ipv4.ip_forward is 0, so no container can reach the outside", Remedy.Fix("sysctl -w net.ipv4.ip_forward=1"))
+        "sysctl-wrong",
+        Severity.Critical,
+        "net.ipv4.ip_forward is 0, so no container can reach the outside", Remedy.Fix("sysctl -w net.ipv4.ip_forward=1"))
     {
-        Help = "Docker enables forwarding unless `daemon.json` has `\"ip-forward\": false`.",
+        Help = "The message names the kernel setting: forwarding, `rp_filter`, or the limit of conntrack or inotify. "
+            + "Put the new value into `/etc/sysctl.d` to keep it. Docker turns forwarding on unless `daemon.json` "
+            + "has `ip-forward` off, and systemd-networkd and NetworkManager can turn it off for one interface. A "
+            + "host that forwards IPv6 ignores router advertisements unless `accept_ra` is 2. After changing "
+            + "`rp_filter`, restart the containers, and after raising inotify's limits, the daemon.",
     };
 
     public static readonly ProblemType<string> Ipv6ForwardingOff = new(
-        "ipv6-forwarding-off",
-        Severity.Critical,
+        ForwardingOff,
         "{user}: IPv6 forwarding is off on this host (an uplink that uses router advertisements needs accept_ra=2)",
-        Remedy.Fix("sysctl -w net.ipv6.conf.all.forwarding=1"))
-    {
-        Help = "IPv6 egress and routed IPv6 networks need forwarding. A forwarding host ignores router advertisements unless `accept_ra` is 2.",
-    };
+        Remedy.Fix("sysctl -w net.ipv6.conf.all.forwarding=1"));
 }

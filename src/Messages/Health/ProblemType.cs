@@ -44,7 +44,7 @@ public abstract record ProblemType(string Code, Severity Severity, string Messag
 /// </typeparam>
 public sealed record ProblemType<TValues>(string Code, Severity Severity, string Message, Remedy Remedy) : ProblemType(Code, Severity, Message, Remedy)
 {
-    /// <summary>A more precise message and remedy for the same problem, from a check that knows more than the daemon.</summary>
+    /// <summary>Another case of the same problem, with a message and a remedy of its own.</summary>
     public ProblemType(ProblemType general, string message, Remedy remedy)
         : this(general.Code, general.Severity, message, remedy)
     {

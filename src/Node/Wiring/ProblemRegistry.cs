@@ -38,8 +38,8 @@ public static class ProblemRegistry
         new("Bootstrap", [.. BootstrapProblems.Waiting, BootstrapProblems.NoSeedInMesh, BootstrapProblems.SecretExposed]),
         new("Underlay",
         [
-            UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing, UnderlayProblems.Unreadable, UnderlayProblems.NotStored, UnderlayProblems.Unwatched,
-            PathProblems.PathMtuUnknown, UnderlayProblems.SameHostName, UnderlayProblems.ExternalUnresolved,
+            UnderlayProblems.AddressLost, UnderlayProblems.AdvertiseMissing,
+            UnderlayProblems.SameHostName, UnderlayProblems.ExternalUnresolved,
         ]),
         new("Keys",
         [
@@ -49,14 +49,14 @@ public static class ProblemRegistry
         ]),
         new("Daemon",
         [
-            DaemonProblems.TaskFailed, DaemonProblems.Stuck, DaemonProblems.ReloadFailed, DaemonProblems.ApplyFailed, DaemonProblems.RestartNeeded, DaemonProblems.ApiClosed,
+            DaemonFault.TaskFailed, DaemonProblems.ReloadFailed, DaemonProblems.RestartNeeded, DaemonProblems.ApiClosed,
             DaemonProblems.DockerApiClosed, DaemonProblems.FewDescriptors, DaemonProblems.InUserNamespace,
             DaemonProblems.KernelTooOld,
         ]),
         new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
         new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
         new("Network options", [OptionProblems.Unchecked]),
-        new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Stalled, ReconcilerProblems.Repaired]),
+        new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Repaired]),
         .. FeatureList.All.SelectMany(feature => feature.Problems),
         new("Doctor", DoctorProblems.All),
         new("Trace", TraceProblems.All),

@@ -3,42 +3,41 @@ namespace MeshNet.Protocol.Bootstrap;
 public static class BootstrapProblems
 {
     public static readonly ProblemType<string> SeedsSilent = new(
-        "bootstrap-seeds-silent", Severity.Critical,
+        "bootstrap-waiting",
+        Severity.Critical,
         "this host waits for the seeds {seeds}, which do not answer: start their daemons, open the gossip port, and compare the secret files",
         Remedy.Inspect("meshnet config show"))
     {
         MessageHasAdvice = true,
-        Help = "A mesh is founded only when all seeds answer. If one is gone for good and no mesh exists, run `meshnet init` on one host.",
+        Help = "A mesh is founded only when the seed list is complete and long enough, all seeds answer, and none "
+            + "knows of an existing mesh. Several addresses or names of one host count as one seed. Founding then "
+            + "takes `bootstrap.stable-margin` and a few seconds, or longer while the list keeps changing. If a "
+            + "seed is gone for good and no mesh exists, run `meshnet init` on one host.",
     };
 
     public static readonly ProblemType<string> SeedsUnknown = new(
-        "bootstrap-seeds-unknown", Severity.Critical, "the seed list is incomplete: {error}", Remedy.Inspect("meshnet config show"))
-    {
-        Help = "A name does not resolve, or `bootstrap.seed-command` fails. The host can join through other seeds, but does not found a mesh.",
-    };
+        SeedsSilent,
+        "the seed list is incomplete: {error}", Remedy.Inspect("meshnet config show"));
 
     public static readonly ProblemType<(string found, string needed)> TooFewSeeds = new(
-        "bootstrap-too-few-seeds", Severity.Critical, "this host waits for more seeds: the list leads to {found}, and meshnet.bootstrap.min-seeds asks for {needed}",
-        Remedy.Inspect("meshnet config show"))
-    {
-        Help = "The seed list is shorter than the setting requires. Several addresses or names of one host count as one seed.",
-    };
+        SeedsSilent,
+        "this host waits for more seeds: the list leads to {found}, and meshnet.bootstrap.min-seeds asks for {needed}",
+        Remedy.Inspect("meshnet config show"));
 
     public static readonly ProblemType<string> Founding = new(
-        "bootstrap-founding", Severity.Critical, "this host waits for {founder} to found the mesh: if that takes more than a minute, run 'meshnet status' there",
+        SeedsSilent,
+        "this host waits for {founder} to found the mesh: if that takes more than a minute, run 'meshnet status' there",
         Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
-        Help = "Founding a mesh normally takes `bootstrap.stable-margin` and a few seconds. If it takes longer, the status of the founding host says why. A seed list that "
-            + "keeps changing also delays it.",
     };
 
     public static readonly ProblemType<string> MembersSilent = new(
-        "bootstrap-members-silent", Severity.Critical, "a mesh exists, but its members {members} no longer answer: start one of them, or found another mesh with 'meshnet init'",
+        SeedsSilent,
+        "a mesh exists, but its members {members} no longer answer: start one of them, or found another mesh with 'meshnet init'",
         Remedy.Inspect("meshnet status"))
     {
         MessageHasAdvice = true,
-        Help = "This host has learnt that a mesh exists already, so it does not found a second one by itself.",
     };
 
     public static readonly ProblemType<(string one, string other)> TwoMeshes = new(
@@ -103,5 +102,5 @@ public static class BootstrapProblems
 
     /// <summary>Those that say why a host is not in a mesh yet.</summary>
     public static ImmutableArray<ProblemType> Waiting { get; } =
-        [SeedsSilent, SeedsUnknown, TooFewSeeds, Founding, MembersSilent, TwoMeshes, SecretDiffers, SecretOutdated, SecretUnusable, Failed, Left];
+        [SeedsSilent, TwoMeshes, SecretDiffers, SecretOutdated, SecretUnusable, Failed, Left];
 }

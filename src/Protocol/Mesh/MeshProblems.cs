@@ -36,11 +36,15 @@ public static class MeshProblems
     };
 
     public static readonly ProblemType<string> StoreUnwritable = new(
-        "store-unwritable", Severity.Critical, "{error}", Remedy.Inspect("journalctl -u meshnet -p warning"))
+        "store-unwritable",
+        Severity.Critical,
+        "{error}", Remedy.Inspect("journalctl -u meshnet -p warning"))
     {
         MessageHasAdvice = true,
-        Help = "The state database cannot be written, so no container can start. If the disk is full or read-only, free space or remount it; no restart is needed. If it is "
-            + "failing or the database is damaged, replace the disk and rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
+        Help = "The state database, the run directory or Docker's data root cannot be written. While it is the "
+            + "database, no container can start. If the disk is full or read-only, free space or remount it; the "
+            + "daemon needs no restart. If it is failing or the database is damaged, replace the disk and rejoin. "
+            + "See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
     public static readonly ProblemType<(string record, string host, string others, string error)> RecordUnreadable = new(

@@ -21,12 +21,11 @@ public static class PathProblems
     };
 
     public static readonly ProblemType<string> PathMtuUnknown = new(
-        "path-mtu-unknown",
-        Severity.Warning,
+        DaemonFault.TaskFailed,
         "the path MTU to the other hosts could not be measured, so large packets may get lost ({error})",
         Remedy.Fix("systemctl restart meshnet"))
     {
-        Help = "If it persists, set `driver.underlay-mtu` to the path MTU, which turns probing off.",
+        Severity = Severity.Warning,
     };
 
     /// <summary>What to do about a path that drops large packets. Waiting comes first, because the setting limits all paths of a host and ends its probes.</summary>

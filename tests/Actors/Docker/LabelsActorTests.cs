@@ -198,16 +198,16 @@ public sealed class LabelsActorTests : LabelsTestKit
     }
 
     [Theory]
-    [InlineData("meshnet.wach", "label-ignored", "did you mean meshnet.watch")]
-    [InlineData("meshnet.alias", "label-ignored", "does nothing without")]
-    [InlineData("meshnet.netwrk", "label-invalid", "not attached")]
-    public void Only_a_container_that_lacks_a_network_is_called_not_attached(string label, string code, string says)
+    [InlineData("meshnet.wach", Severity.Warning, "did you mean meshnet.watch")]
+    [InlineData("meshnet.alias", Severity.Warning, "does nothing without")]
+    [InlineData("meshnet.netwrk", Severity.Critical, "not attached")]
+    public void Only_a_container_that_lacks_a_network_is_called_not_attached(string label, Severity rank, string says)
     {
         Start();
         Engine.Containers.Add(Mesh.Container('c', "web", labels: [(label, "demo")]) with { NetworkMode = "demo" });
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
 
-        Assert.Equal(code, Problem.Type.Code);
+        Assert.Equal(("label-invalid", rank), (Problem.Type.Code, Problem.Type.Severity));
         Assert.Contains(says, Problem.Message, StringComparison.Ordinal);
     }
 

@@ -28,8 +28,8 @@ public sealed class HealthTests(DockerLab lab) : LabTest(lab)
             """)).Output;
         try
         {
-            await Shows(Node2, "direct-path-blocked", "vxlan-blocked", "wireguard-blocked");
-            await Shows(Node1, "direct-path-blocked", "spoofed-frames-dropped", "vxlan-blocked", "wireguard-blocked");
+            await Shows(Node2, "direct-path-blocked", "port-blocked", "port-blocked");
+            await Shows(Node1, "direct-path-blocked", "port-blocked", "port-blocked", "spoofed-frames-dropped");
             await Shows(Node3);
             CommandResult check = await Node1.MeshNet("status", "--check");
             Assert.Equal(1, check.ExitCode);
@@ -37,7 +37,7 @@ public sealed class HealthTests(DockerLab lab) : LabTest(lab)
             Assert.Contains($"routed networks are dropped from {Node2.Name} to this host", check.Stdout);
             Assert.Contains("drops frames of container plain1 on network plain", check.Stdout);
             Assert.Contains(
-                "meshnet_problems_by_code{code=\"vxlan-blocked\",severity=\"critical\"} 1", (await Node2.Exec("curl", "--silent", "http://127.0.0.1:8558/metrics")).Output);
+                "meshnet_problems_by_code{code=\"port-blocked\",severity=\"critical\"} 2", (await Node2.Exec("curl", "--silent", "http://127.0.0.1:8558/metrics")).Output);
         }
         finally
         {

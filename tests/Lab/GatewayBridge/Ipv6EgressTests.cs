@@ -55,7 +55,7 @@ public sealed class Ipv6EgressTests : IAsyncLifetime
         await Eventually.Prints(
             "status names the cause", () => host.Exec("meshnet", "status"), shown => shown.Contains("accept_ra=2"));
         Assert.Equal("0", await Shell(Forwarding));
-        Assert.Contains("[ipv6-forwarding-off]", await Shell($"! meshnet trace web [{Outside}]:80 2>&1"));
+        Assert.Contains("[sysctl-wrong]", await Shell($"! meshnet trace web [{Outside}]:80 2>&1"));
 
         await Shell("set -- $(ip -6 route show default); sysctl -w net.ipv6.conf.$5.accept_ra=2");
         Assert.Equal("fd00:205::10", await Shell($"docker run --rm --network six lab {Whoami}"));

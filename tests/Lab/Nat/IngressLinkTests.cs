@@ -98,7 +98,7 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
         await Shell(Home, $"echo 2 >/run/limit; mount --bind /run/limit {Limit}");
         Afterwards(() => Shell(Home, $"umount {Limit}"));
 
-        Assert.Equal("sysctl -w net.netfilter.nf_conntrack_max=8", await Remedy("conntrack-nearly-full"));
+        Assert.Equal("sysctl -w net.netfilter.nf_conntrack_max=8", await Remedy("sysctl-wrong"));
     }
 
     [Fact]

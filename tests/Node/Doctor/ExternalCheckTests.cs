@@ -7,7 +7,7 @@ public sealed class ExternalCheckTests
 {
     [Theory]
     [InlineData("open", 1.5, null, null)]
-    [InlineData("open", null, null, "external-address-untested")]
+    [InlineData("open", null, null, "ports-untested")]
     [InlineData("open", null, "connection refused", "external-address-unreachable")]
     [InlineData("translated", null, null, "external-address-unreachable")]
     public void An_external_address_passes_only_if_another_site_connects_to_it(

@@ -29,17 +29,19 @@ public sealed class HostFirewallTests : IDisposable
     [InlineData("sysctl -qw net.ipv4.ip_forward=0 net.ipv4.conf.up.forwarding=1 net.ipv4.conf.mn_gwbridge.forwarding=1", "")]
     [InlineData("iptables -F", "egress-blocked")]
     [InlineData($"iptables -I DOCKER-USER -s 198.51.100.1 -j DROP; nft 'add table inet filter; add chain inet filter {ForwardChain}'", "egress-blocked")]
-    [InlineData($"nft 'add table inet firewalld; add chain inet firewalld {ForwardChain}'", "firewalld-blocks-egress")]
+    [InlineData($"nft 'add table inet firewalld; add chain inet firewalld {ForwardChain}'", "egress-blocked", "firewall-cmd")]
     [InlineData("iptables -I DOCKER-USER -o up -j REJECT", "egress-restricted")]
     [InlineData("nft delete table ip meshnet_gwbridge", "egress-without-nat")]
-    [InlineData("sysctl -qw net.ipv4.conf.mn_gwbridge.forwarding=0", "interface-forwarding-off")]
-    [InlineData("sysctl -qw net.ipv4.conf.up.forwarding=0", "interface-forwarding-off")]
-    [InlineData("sysctl -qw net.ipv4.ip_forward=0", "ip-forwarding-off")]
-    public void A_problem_is_raised_exactly_when_a_connection_fails(string change, string code)
+    [InlineData("sysctl -qw net.ipv4.conf.mn_gwbridge.forwarding=0", "sysctl-wrong", "mn_gwbridge.forwarding=1")]
+    [InlineData("sysctl -qw net.ipv4.conf.up.forwarding=0", "sysctl-wrong", "up.forwarding=1")]
+    [InlineData("sysctl -qw net.ipv4.ip_forward=0", "sysctl-wrong", "ip_forward=1")]
+    public void A_problem_is_raised_exactly_when_a_connection_fails(string change, string code, string remedy = "")
     {
         _world.Host.Execute("sh", "-ec", change);
 
-        Assert.Equal(code, string.Join(' ', _firewall.Check().Select(problem => problem.Type.Code)));
+        Problem[] problems = [.. _firewall.Check()];
+        Assert.Equal(code, string.Join(' ', problems.Select(problem => problem.Type.Code)));
+        Assert.All(problems, problem => Assert.Contains(remedy, problem.Remedy, StringComparison.Ordinal));
         if (code.Length == 0)
         {
             Assert.Equal(EgressOutcome.Passed, Assert.Single(_firewall.Read().Probes).Outcome);

@@ -101,7 +101,7 @@ public sealed class NodeDaemonTests : DaemonTest
         Assert.Equal(("ready", 1, "not known"), (status.State, status.NodesAlive, status.Docker));
         Assert.StartsWith("the Docker watcher, the driver did not respond within 3 s: ", status.Problems[0], StringComparison.Ordinal);
         Assert.Equal("two networks clash", status.Problems[1]);
-        Assert.Equal(["daemon-stuck", "network-name-conflict"], status.ProblemDetails.Select(problem => problem.Code));
+        Assert.Equal(["daemon-fault", "network-name-conflict"], status.ProblemDetails.Select(problem => problem.Code));
         Assert.Equal((3, 11), (status.Counters["logs"], status.Counters["dns-queries"]));
         Assert.DoesNotContain("kernel-repairs", status.Counters.Keys);
         await daemon.DisposeAsync();

@@ -64,11 +64,8 @@ internal static class ProblemExamples
             + "start it with 'systemctl start meshnet', or with 'meshnet node' as root. "
             + "If it does not stay up, 'journalctl -u meshnet' says why",
         ["ports-untested"] = Ufw + ", and no other host has tested whether {}UDP and TCP {7947} (gossip) and UDP {7948} (VXLAN){} are open",
-        ["port-closed"] = Ufw + ", and UDP {7948} arrives from no other host",
-        ["client-port-untested"] = Ufw + ", and no client is connected to show that UDP {7950} is open",
         ["relay-needed"] = "this host is behind a symmetric NAT{}, seen as {198.51.100.23}, which takes another public port for each destination, so hole punching fails{}"
             + "; traffic to {office} needs a relay",
-        ["overlay-link-broken"] = "the VXLAN device of network {demo, mnvx0,} is {}down",
         ["overlay-foreign-rules"] = PingsLost + ", and the network's namespace has foreign nftables rules: table {bridge filter}",
         ["pings-lost"] = PingsLost + ", although no fault was found on the path",
     }.ToImmutableDictionary();

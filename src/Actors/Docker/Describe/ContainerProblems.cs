@@ -1,37 +1,42 @@
+using MeshNet.Protocol.Mesh;
+
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>Problems with syncing containers' names, ports and labels to the mesh.</summary>
 public static class ContainerProblems
 {
-    public static readonly ProblemType<(string container, string reason)> NamesOmitted = new(
-        "container-names-omitted", Severity.Notice, "container {container} is missing some of its DNS names: {reason}", Remedy.Inspect("docker inspect {container}"))
-    {
-        Help = "Its name or aliases exceed the size limits. Recreate it with shorter ones.",
-    };
-
-    public static readonly ProblemType<(string container, string count, string limit)> PortsOmitted = new(
-        "container-ports-omitted", Severity.Notice, "container {container} exposes {count} port ranges; only the first {limit} have SRV records",
-        Remedy.Inspect("docker inspect {container}"))
-    {
-        Help = "The other ports work, but SRV queries do not find them.",
-    };
-
     public static readonly ProblemType<(string container, string limit, string labels)> LabelsOmitted = new(
-        "container-labels-omitted",
+        "container-details-omitted",
         Severity.Warning,
         "the replicated labels of container {container} exceed {limit} bytes, so the mesh's Docker API lacks {labels}: recreate it with shorter labels, or narrow "
             + "meshnet.docker-api.label-prefixes",
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,
-        Help = "A proxy that would lack one of the container's labels gets none of them, and does not route to it. "
-            + "The container's networks are unaffected.",
+        Help = "The container's labels, names or exposed ports exceed what the mesh replicates. Its networks are "
+            + "unaffected. A proxy that would lack one of its labels gets none of them, and does not route to it.",
+    };
+
+    public static readonly ProblemType<(string container, string count, string limit)> PortsOmitted = new(
+        LabelsOmitted,
+        "container {container} exposes {count} port ranges; only the first {limit} have SRV records",
+        Remedy.Inspect("docker inspect {container}"))
+    {
+        Severity = Severity.Notice,
+    };
+
+    public static readonly ProblemType<(string container, string reason)> NamesOmitted = new(
+        LabelsOmitted,
+        "container {container} is missing some of its DNS names: {reason}", Remedy.Inspect("docker inspect {container}"))
+    {
+        Severity = Severity.Notice,
     };
 
     public static readonly ProblemType<(string container, string reason)> HostsFileUnwritable = new(
-        "container-hosts-unwritable", Severity.Notice, "container {container} may be unable to resolve its own name: {reason}", Remedy.Fix("docker restart {container}"))
+        MeshProblems.StoreUnwritable,
+        "container {container} may be unable to resolve its own name: {reason}", Remedy.Fix("docker restart {container}"))
     {
-        Help = "The daemon could not write the hosts file in Docker's data root, which may be full or read-only.",
+        Severity = Severity.Notice,
     };
 
     public static readonly ProblemType<(string container, string reason)> NotInspected = new(
@@ -68,11 +73,10 @@ public static class ContainerProblems
     };
 
     public static readonly ProblemType<string> StopsUnwatched = new(
-        "container-stops-unwatched",
-        Severity.Notice,
+        GatewayProblems.ForwardingOff,
         "stopping containers are removed from shared DNS names just after the stop signal instead of before it: {reason}",
         Remedy.Inspect("sysctl fs.inotify"))
     {
-        Help = "Usually the host has run out of inotify watches or instances. Raise the limit and restart the daemon.",
+        Severity = Severity.Notice,
     };
 }

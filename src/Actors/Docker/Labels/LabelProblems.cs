@@ -4,18 +4,22 @@ namespace MeshNet.Actors.Docker.Labels;
 public static class LabelProblems
 {
     public static readonly ProblemType<(string container, string reason)> Invalid = new(
-        "label-invalid", Severity.Critical, "container {container}: {reason} (it is not attached: recreate it with other labels)", Remedy.Fix("docker rm -f {container}"))
+        "label-invalid",
+        Severity.Critical,
+        "container {container}: {reason} (it is not attached: recreate it with other labels)", Remedy.Fix("docker rm -f {container}"))
     {
-        Help = "A label has an invalid value, or the container has no network namespace of its own. Remove the container and create it again.",
+        Help = "A label is unknown, has an invalid value, or has no effect on this container. Correct it and create "
+            + "the container again, for example with `docker compose up -d`. A name after the `@` of "
+            + "`meshnet.ingress` must be in `meshnet node ls` or `meshnet edge ls`.",
     };
 
     public static readonly ProblemType<(string container, string reason)> Ignored = new(
-        "label-ignored", Severity.Warning, "container {container}: {reason} (recreate it with other labels)",
+        Invalid,
+        "container {container}: {reason} (recreate it with other labels)",
         Remedy.Inspect("docker inspect {container}"))
     {
+        Severity = Severity.Warning,
         MessageHasAdvice = true,
-        Help = "The container has its networks, but a label is unknown or has no effect. Correct the label and create "
-            + "the container again, for example with `docker compose up -d`.",
     };
 
     public static readonly ProblemType<(string container, string reason)> AttachFailed = new(
@@ -28,13 +32,12 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<(string container, string label, string reason)> EntryIgnored = new(
-        "label-entry-ignored", Severity.Warning,
+        Invalid,
         "container {container}: the label {label} {reason} (recreate it with another label)",
         Remedy.Inspect("docker inspect {container}"))
     {
+        Severity = Severity.Warning,
         MessageHasAdvice = true,
-        Help = "An entry of `meshnet.allow`, `meshnet.ingress` or `meshnet.vip` is invalid and has no effect. "
-            + "Correct the label and create the container again.",
     };
 
     public static readonly ProblemType<(string container, string port)> PortOfSender = new(
@@ -66,12 +69,11 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<string> IngressWithoutNetwork = new(
-        "label-ingress-without-network",
-        Severity.Warning,
+        Invalid,
         "container {container}: the label meshnet.ingress does nothing, because the container is not on a meshnet network",
         Remedy.Fix("docker network connect NETWORK {container}"))
     {
-        Help = "Connect the container to a network from `meshnet network ls`.",
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string container, string reason)> RanEarly = new(
@@ -82,11 +84,10 @@ public static class LabelProblems
     };
 
     public static readonly ProblemType<string> StartsUnwatched = new(
-        "label-starts-unwatched",
-        Severity.Notice,
+        GatewayProblems.ForwardingOff,
         "container starts cannot be detected in time, so containers that attach by label may run briefly without their network: {reason}",
         Remedy.Inspect("sysctl fs.inotify"))
     {
-        Help = "Usually the host has run out of inotify watches or instances. Raise the limit and restart the daemon.",
+        Severity = Severity.Notice,
     };
 }
