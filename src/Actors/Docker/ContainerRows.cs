@@ -4,7 +4,7 @@ using MeshNet.Protocol;
 
 namespace MeshNet.Actors.Docker;
 
-/// <summary>A bucket of the store with one row for each container or image, by its id.</summary>
+/// <summary>A bucket of the store with one row for each container, image or run of dockerd.</summary>
 internal sealed class ContainerRows<T>
 {
     private readonly IDurableStore _store;

@@ -2,7 +2,7 @@ using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Mirror;
 using MeshNet.Actors.Docker.References;
-using MeshNet.Actors.Docker.Revive;
+using MeshNet.Actors.Docker.Repair;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
@@ -31,6 +31,7 @@ public sealed class DockerActor : WorkQueueActor
     private readonly ImmutableArray<IActorRef> _children;
     private readonly IActorRef _labels;
     private readonly IActorRef _references;
+    private readonly IActorRef _repair;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
 
@@ -58,17 +59,17 @@ public sealed class DockerActor : WorkQueueActor
         _mesh = mesh;
         _options = options;
         _log = Context.GetLogger();
-        IActorRef revive = Context.ActorOf(PropsFactory.Create(() => new ReviveActor(engine, options)), "revive");
-        Props lost = PropsFactory.Create(() => new LostNetworksActor(engine, processes, store, revive, options));
+        Props repair = PropsFactory.Create(() => new RepairActor(engine, processes, store, options));
+        _repair = Context.ActorOf(repair, "repair");
+        Props references = PropsFactory.Create(() => new ReferencesActor(engine, mesh.Mesh, _repair));
         _children =
         [
             Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
             _labels = Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
             Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
-            revive,
-            Context.ActorOf(lost, "lost-networks"),
+            _repair,
             Context.ActorOf(PropsFactory.Create(() => new ClosedPortsActor(engine, mesh.Gateway, options)), "ports"),
-            _references = Context.ActorOf(PropsFactory.Create(() => new ReferencesActor(engine, mesh, options)), "references"),
+            _references = Context.ActorOf(references, "references"),
             .. processTable is null ? [] : new[] { Context.ActorOf(PropsFactory.Create(() => new ExitWatchActor(processTable, mesh.Mesh)), "exits") },
         ];
         Receive<Happened>(happened => OnHappened(happened.Event), happened => happened.Stream == _stream && !IsRepeated(happened.Event));
@@ -262,6 +263,7 @@ public sealed class DockerActor : WorkQueueActor
         _containers = containers;
         _labels.Tell(containers);
         _references.Tell(containers);
+        _repair.Tell(containers);
         Context.System.EventStream.Publish(containers);
     }
 

@@ -127,8 +127,10 @@ public static class DockerProblems
         Help = "The container cannot start as it is.",
     };
 
-    public static readonly ProblemType<(string container, string started)> Reconnected = new(
-        "container-reconnected", Severity.Notice, "container {container} referred to an old copy of a recreated network and was reconnected: it can be started{started}",
+    public static readonly ProblemType<string> Reconnected = new(
+        "container-reconnected",
+        Severity.Notice,
+        "container {container} referred to an old copy of a recreated network and was reconnected: it can be started",
         Remedy.None)
     {
         Help = "Docker stores the id of each network with a container, and a recreated network has a new id.",
@@ -137,8 +139,8 @@ public static class DockerProblems
     public static readonly ProblemType<(string container, string error)> NotRevived = new(
         "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", Remedy.None)
     {
-        Help = "Docker gives up on a restart policy when a start fails. If the network was the cause, the daemon keeps "
-            + "trying. It then starts the containers that depend on this one, and the notice ends.",
+        Help = "Docker gives up on a restart policy when its start fails. If the network was the cause, the daemon "
+            + "keeps trying. It then starts the containers that depend on this one, and the notice ends.",
     };
 
     public static readonly ProblemType<(string what, string error)> CheckFailed = new(

@@ -64,6 +64,9 @@ public sealed record EngineContainerDetails(
     /// <inheritdoc cref="EngineContainer.Restarting"/>
     public bool Restarting { get; init; }
 
+    /// <summary>How often its restart policy has applied since a user or dockerd's start has started it.</summary>
+    public long RestartCount { get; init; }
+
     public bool IsBeingRemoved { get; init; }
 
     /// <summary>It has <c>--rm</c>.</summary>

@@ -72,6 +72,9 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     /// <inheritdoc cref="IEngineGateway.ReadDefaultBinding"/>
     public IPAddress? DefaultBinding { get; init; }
 
+    /// <summary>Differs for each run of dockerd; empty if it is not known.</summary>
+    public string StartedAt { get; init; } = "";
+
     public bool IsPodman => Version.StartsWith(Podman, StringComparison.Ordinal);
 
     /// <summary>Docker's major version; null for Podman, and for a build without a number.</summary>

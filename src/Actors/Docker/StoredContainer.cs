@@ -12,6 +12,9 @@ public sealed record StoredContainer(
     public bool HasAllowLabel { get; init; }
 
     public bool Has(string network) => Networks.Any(one => one.Name == network);
+
+    /// <summary>A user has stopped it, and no start has come far enough since to make Docker forget that.</summary>
+    public bool IsStoppedByUser { get; init; }
 }
 
 /// <summary>One of a container's networks, with the settings that the user gave it there.</summary>

@@ -13,7 +13,7 @@ public static class StoreEraser
         Buckets.Pool, Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine,
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
         Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
-        Buckets.ImageLabels,
+        Buckets.ImageLabels, Buckets.FailedStarts,
     ];
 
     /// <param name="deleteFiles">Deletes the state beside the store, before a full disk can fail the scrub.</param>

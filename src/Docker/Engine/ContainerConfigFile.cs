@@ -61,6 +61,7 @@ internal static class ContainerConfigFile
             {
                 HasEgressLabel = labels.Any(label => LabelSpelling.Means(label.Name, EgressList.Label)),
                 HasAllowLabel = labels.Any(label => LabelSpelling.Means(label.Name, AllowLabel.Name)),
+                IsStoppedByUser = Field(root, "HasBeenManuallyStopped")?.GetBoolean() == true,
             };
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or KeyNotFoundException)

@@ -29,10 +29,15 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     });
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) => Call(async () =>
-        EngineRecords.From(NotNull(await engine.System.GetSystemInfoAsync(cancellationToken))) with
+    {
+        SystemInfoResponse info = NotNull(await engine.System.GetSystemInfoAsync(cancellationToken));
+        DockerdConfiguration? dockerd = DockerdConfiguration.Find();
+        return EngineRecords.From(info) with
         {
-            DefaultBinding = DockerdConfiguration.Find()?.DefaultBinding,
-        });
+            DefaultBinding = dockerd?.DefaultBinding,
+            StartedAt = dockerd is null ? "" : $"{File.GetLastWriteTimeUtc(DockerdConfiguration.PidFile):O}",
+        };
+    });
 
     public async Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken)
     {

@@ -91,6 +91,7 @@ internal static class EngineRecords
         {
             Paused = details.State?.Paused == true,
             Restarting = details.State?.Restarting == true,
+            RestartCount = details.RestartCount,
             IsBeingRemoved = details.State?.Status is "removing" or "dead",
             AutoRemove = details.HostConfig?.AutoRemove == true,
             StartedAt = details.State?.StartedAt ?? "",

@@ -63,6 +63,9 @@ public static class Buckets
     /// <summary>A container's id → its networks with their settings, which Docker 29 can lose.</summary>
     public const string ContainerNetworks = "container-networks";
 
+    /// <summary>The time of dockerd's start → the containers that it has failed to start since.</summary>
+    public const string FailedStarts = "failed-starts";
+
     /// <summary>The refused and the watched connections of this host's containers.</summary>
     public const string Connections = "connections";
 }

@@ -35,6 +35,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public string Version { get; set; } = "20.10.24";
 
+    public string StartedAt { get; set; } = "today";
+
     /// <summary>The containers whose process stands still.</summary>
     public List<string> StandStill { get; } = [];
 
@@ -140,7 +142,7 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     }
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        Answer("describe", () => new EngineDescription(Version, "/var/lib/docker"));
+        Answer("describe", () => new EngineDescription(Version, "/var/lib/docker") { StartedAt = StartedAt });
 
     public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Answer("containers", Containers.ToImmutableArray);
@@ -155,10 +157,14 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
         Answer($"inspect {id[0]}", () => Details.GetValueOrDefault(id));
 
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
-        Answer($"start {id[0]}", () => true);
+        Answer($"start {id[0]}", () => Details[id] = Details[id] with { ProcessId = 7, StartError = "" });
 
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) =>
-        Answer($"reconnect {containerId[0]} {networkName} {networkId[0]}", () => true);
+        Answer($"reconnect {containerId[0]} {networkName} {networkId[0]}", () =>
+        {
+            EngineEndpoint present = new(networkId, "", []) { NetworkName = networkName };
+            return Details[containerId] = Details[containerId] with { Endpoints = [present] };
+        });
 
     /// <summary>What the engine has on its disk, by container.</summary>
     public Dictionary<string, StoredContainer> Configs { get; } = new(StringComparer.Ordinal);

@@ -162,9 +162,9 @@ public sealed class ReferencesTests : EngineTestKit
             StartError = $"network {Mesh.EngineId('f')} not found",
         };
         Start();
+        Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Contains("reconnect a demo d", Engine.Calls);
-        Assert.Contains("start a", Engine.Calls);
+        Assert.Equal(["reconnect a demo d", "start a"], Engine.Calls.Where(call => call[..3] is "rec" or "sta"));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace MeshNet.Lab.Tests.Chaos;
@@ -15,6 +16,9 @@ public sealed class ChaosJournal : IDisposable
         _file = new StreamWriter(path) { AutoFlush = true };
         Write($"begun at {DateTimeOffset.UtcNow:O}");
     }
+
+    /// <summary>The containers whose start by hand has failed. Nobody but the user tries those again.</summary>
+    public ConcurrentQueue<(LabHost Host, string Container)> FailedByHand { get; } = [];
 
     public TimeSpan Now => _clock.Elapsed;
 

@@ -49,7 +49,7 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
             Nothing("an address was held twice", run.Clashes);
             Assert.True(run.Started > 0, "not one container was started: nothing was tried");
             Assert.True(run.Operator.Done.Values.Sum() > 0, "every command of the operator was refused");
-            await EveryKeeperRuns(keepers);
+            await EveryKeeperRuns(keepers, journal);
             await run.Operator.CheckAndCleanUp(Convergence);
             await ComesToRest(run);
             await AnchorsStart(networks);
@@ -84,12 +84,13 @@ public sealed class ChaosTests(DockerLab lab) : LabTest(lab)
         await host.RunIdle(name, "--network", Brim.Name, "--restart", "always");
 
     /// <summary>Whatever was done to them. What containerd has of one that a dockerd was killed over, an operator has to take away.</summary>
-    private async Task EveryKeeperRuns(int keepers)
+    private async Task EveryKeeperRuns(int keepers, ChaosJournal journal)
     {
         (int running, TimeSpan took) = await Eventually.Becomes("every container that runs always runs", async () =>
         {
             CommandResult[] listed = await Task.WhenAll(Hosts.Select(host => host.Docker("ps", "--filter", "name=^keeper", "--format", "{{.Names}}")));
             await Task.WhenAll(Hosts.Select(StartStranded));
+            await Task.WhenAll(journal.FailedByHand.Distinct().Select(one => one.Host.Docker("start", one.Container)));
             return listed.Sum(list => list.Lines.Length);
         }, count => count == keepers, Convergence);
         Figures.Print($"{running} of {keepers} containers that run always on a network of {BrimAddresses} addresses run {took.TotalSeconds:0.0} s "

@@ -54,7 +54,7 @@ public sealed class ContainerWorker(
         if (keepers.Length > 0 && _random.Next(5) == 0)
         {
             (string keeper, _) = keepers[_random.Next(keepers.Length)];
-            await Do("restart", "-t", "0", keeper);
+            await (_random.Next(2) == 0 ? Restart(keeper) : Crash(keeper));
             return;
         }
 
@@ -81,6 +81,24 @@ public sealed class ContainerWorker(
         else
         {
             await RunNew();
+        }
+    }
+
+    private async Task Restart(string name)
+    {
+        if (await Do("restart", "-t", "0", name) is null)
+        {
+            journal.FailedByHand.Enqueue((host, name));
+        }
+    }
+
+    /// <summary>Its process ends without Docker's doing, so its restart policy applies.</summary>
+    private async Task Crash(string name)
+    {
+        if (await Do("inspect", "-f", "{{.State.Pid}}", name) is { Lines: [not "0" and var process] })
+        {
+            CommandResult killed = await host.Exec("sh", "-c", $"kill -KILL {process}");
+            journal.Write($"{host.Name}: {name} crashes {killed.Stderr.Trim()}");
         }
     }
 

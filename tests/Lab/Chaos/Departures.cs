@@ -54,6 +54,10 @@ public sealed class Departures(ChaosJournal journal, string exposedNetwork)
         {
             CommandResult start = await host.Docker(Timeout, ["start", id]);
             journal.Write($"{host.Name}: docker start {id}: {(start.Ok ? "done" : start.Stderr.Trim())}");
+            if (!start.Ok)
+            {
+                journal.FailedByHand.Enqueue((host, id));
+            }
         }
     }
 

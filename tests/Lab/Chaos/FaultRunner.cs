@@ -105,6 +105,7 @@ public sealed class FaultRunner(DockerLab lab, HostTroubles troubles, Departures
                 {
                     CommandResult restarted = await host.Docker(Timeout, ["restart", "-t", "0", .. running]);
                     journal.Write($"{host.Name}: restarted {running.Length} containers {restarted.Stderr.Trim()}");
+                    Array.ForEach([.. running.Except(restarted.Lines)], id => journal.FailedByHand.Enqueue((host, id)));
                 }
 
                 departures.End(host);

@@ -1,7 +1,7 @@
 namespace MeshNet.Lab.Tests;
 
 /// <summary>
-/// Docker 29 drops a container's network at a failed start. These tests expect the same of every engine.
+/// Docker 29 drops a container's network at a failed start. These tests run on every engine.
 /// </summary>
 public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
 {
@@ -40,6 +40,34 @@ public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
+    public async Task Only_a_start_that_docker_has_tried_is_repeated()
+    {
+        await CreateNetworkEverywhere("demo");
+        string[] options = ["--network", "demo", "--restart", "unless-stopped", "--stop-timeout", "0"];
+        await Task.WhenAll(Node2.RunIdle("by-hand", options), Node2.RunIdle("crashed", options));
+        _ = (await Node2.Docker("stop", "by-hand")).Output;
+        _ = (await Lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
+        _ = (await Node2.Exec("sh", "-c", "kill -KILL $(docker inspect -f '{{.State.Pid}}' crashed)")).Output;
+        Assert.False((await Node2.Docker("start", "by-hand")).Ok);
+        await Becomes("crashed", "{{.State.Status}} {{not .State.Error}}", "exited false");
+
+        _ = (await Lab.Script("start", ["2", LabHost.MeshNetDaemon])).Output;
+        await Becomes("crashed", "{{.State.Status}}", "running");
+        await Eventually.Prints(
+            "the mesh knows it",
+            () => Node1.MeshNet("endpoint", "ls"),
+            all => all.Contains("crashed", StringComparison.Ordinal));
+        Assert.Equal("exited", (await Node2.Docker("inspect", "-f", "{{.State.Status}}", "by-hand")).Output);
+
+        Task Becomes(string name, string format, string state) => Eventually.Prints(
+            $"{name} is {state}",
+            () => Node2.Docker("inspect", "-f", format, name),
+            text => text == state,
+            TimeSpan.FromSeconds(60));
+    }
+
+    /// <summary>Only Docker 29 closes the port.</summary>
+    [Fact]
     public async Task A_port_that_docker_closes_after_a_live_restore_is_reported()
     {
         const string Remedy = "docker restart db";
@@ -52,10 +80,11 @@ public sealed class FailedStartTests(DockerLab lab) : LabTest(lab)
             _ = (await Lab.Script("stop", ["2", LabHost.DockerDaemon])).Output;
             _ = (await Lab.Script("start", ["2", LabHost.DockerDaemon])).Output;
             _ = (await Node2.Docker("network", "disconnect", "bridge", "db")).Output;
+            bool closesPort = Node2.NamesContainers;
             await Eventually.Becomes(
-                "the port answers or is reported",
-                async () => (await Visit()).Ok || await IsReported(),
-                isSo => isSo,
+                closesPort ? "the port is closed and reported" : "the port answers and is not reported",
+                async () => (Answers: (await Visit()).Ok, IsReported: await IsReported()),
+                seen => seen == (!closesPort, closesPort),
                 TimeSpan.FromSeconds(30));
 
             _ = (await Node2.Exec("sh", "-c", Remedy)).Output;

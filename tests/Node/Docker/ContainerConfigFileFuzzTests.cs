@@ -10,7 +10,8 @@ public sealed class ContainerConfigFileFuzzTests
         {"State":{"Running":true,"Restarting":true,"Error":"no"},"Name":"/db","NetworkSettings":{"Networks":{
         "yard":{"IPAMConfig":{"IPv4Address":"10.5.0.9"},"Links":["a:b"],"Aliases":["sql"],"DriverOpts":{"k":"v=1"},
         "GwPriority":5,"MacAddress":"02:00:00:00:00:01","DesiredMacAddress":"02:00:00:00:00:02"},
-        "front":{"IPAMConfig":null,"Links":null,"Aliases":null,"DriverOpts":null,"GwPriority":0}}}}
+        "front":{"IPAMConfig":null,"Links":null,"Aliases":null,"DriverOpts":null,"GwPriority":0}}},
+        "HasBeenManuallyStopped":true}
         """u8;
 
     [Fact]
@@ -19,7 +20,8 @@ public sealed class ContainerConfigFileFuzzTests
         ValueArray<string> flags =
             ["--alias=sql", "--link=a:b", "--ip=10.5.0.9", "--driver-opt=k=v=1", "--gw-priority=5"];
         ConfiguredNetwork yard = new("yard", flags) { MacAddress = "02:00:00:00:00:02" };
-        Assert.Equal(new("db", Running: false, "no", [yard, new("front", [])]), ContainerConfigFile.Parse([.. Sample]));
+        StoredContainer db = new("db", Running: false, "no", [yard, new("front", [])]) { IsStoppedByUser = true };
+        Assert.Equal(db, ContainerConfigFile.Parse([.. Sample]));
         Assert.Equal("v=1", ContainerConfigFile.ToSettings(yard).DriverOpts["k"]);
     }
 

@@ -33,8 +33,6 @@ internal static class ProblemExamples
             + "the acknowledgement of {docker-node2}",
         ["bootstrap-secret-unusable"] = "{/etc/meshnet/meshnet.conf:4:17}: the secret file {/etc/meshnet/secret} cannot be used: {Could not find file '/etc/meshnet/secret'}",
         ["host-report-missing"] = "the containers reach each other, but {docker-node2} did not report its state: {docker-node2 (192.168.205.11:7947) did not respond within 2 s}",
-        ["container-reconnected"] = "container {web} referred to an old copy of a recreated network and was reconnected: it can be started{}, and has been, because its "
-            + "restart policy asks for it",
         ["record-unreadable"] = "record {RECORD} of {docker-node2}, like {2} more,{} cannot be read ({ERROR}) and is ignored: run one version of MeshNet on all hosts; "
             + "if that does not help, let {docker-node2} leave the mesh and join again",
         ["key-rotating"] = Rotation,

@@ -297,6 +297,7 @@ internal sealed class Rest(World world)
         foreach (Container container in host.Engine.Containers.Values.Where(container => container is { RestartsAlways: true, HasRun: true, IsRunning: false }))
         {
             if (container.StartError.Contains("has no free address", StringComparison.Ordinal)
+                && !container.IsLeftToUser
                 && view.Bindings.TryGetValue(container.EngineNetworkId, out NetworkId id)
                 && view.Networks.TryGetValue(id, out NetworkView? network)
                 && network is { Closing: false, NameLoses: false }

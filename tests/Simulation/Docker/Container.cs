@@ -35,6 +35,15 @@ internal sealed class Container(
 
     public string StartError { get; set; } = "";
 
+    /// <summary>It has exited, and its restart policy is starting it again.</summary>
+    public bool IsRestarting { get; set; }
+
+    /// <summary>Any start through the API resets it, and so does dockerd's own start.</summary>
+    public int RestartCount { get; set; }
+
+    /// <summary>A user has tried to start it since Docker last did, and has got any error.</summary>
+    public bool IsLeftToUser { get; set; }
+
     /// <summary>It has run once: from then on Docker's restart policy holds for it.</summary>
     public bool HasRun { get; set; }
 

@@ -68,6 +68,7 @@ internal sealed partial class Engine
     /// <summary>Starts a container that exists; what goes wrong is kept in <see cref="Container.StartError"/>.</summary>
     public async Task StartAsync(Container container)
     {
+        container.RestartCount = 0;
         try
         {
             await StartCoreAsync(container);
@@ -100,6 +101,22 @@ internal sealed partial class Engine
             Events.Emit(EngineEventKind.ContainerDied, "", container.Id);
             await (meanwhile?.Invoke() ?? Task.CompletedTask);
             await StartCoreAsync(container);
+        }
+    }
+
+    /// <summary>The container's process exits, and Docker tries once to start it again.</summary>
+    public async Task ExitAsync(Container container)
+    {
+        container.IsRestarting = true;
+        container.IsLeftToUser = false;
+        try
+        {
+            await RestartAsync(container);
+        }
+        finally
+        {
+            container.RestartCount++;
+            container.IsRestarting = false;
         }
     }
 

@@ -52,6 +52,9 @@ internal sealed partial class Engine(
 
     public string Host => host;
 
+    /// <summary>Differs for each run of dockerd.</summary>
+    public string StartedAt => $"{_life}";
+
     /// <summary>dockerd dies, and without live-restore its containers do too. Nobody tells the plugin.</summary>
     public void Crash()
     {
@@ -80,6 +83,7 @@ internal sealed partial class Engine(
         {
             if (container.RestartsAlways)
             {
+                container.IsLeftToUser = false;
                 _ = StartAsync(container);
             }
             else

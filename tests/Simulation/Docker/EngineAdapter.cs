@@ -10,7 +10,10 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         engine.IsUp ? engine.Events.WatchAsync(since, handler) : Task.FromException(Unreachable());
 
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        Answer(() => new EngineDescription(engine.Is29 ? "29.7.2" : "20.10.24", "/var/lib/docker"));
+        Answer(() => new EngineDescription(engine.Is29 ? "29.7.2" : "20.10.24", "/var/lib/docker")
+        {
+            StartedAt = engine.StartedAt,
+        });
 
     public Task<ImmutableArray<EngineContainer>> ListContainersAsync(CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.Values.Select(Row).ToImmutableArray());
@@ -134,6 +137,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         container.HasLostNetwork ? [] : [EndpointOf(container)])
     {
         NeverRan = !container.HasRun,
+        Restarting = container.IsRestarting && !container.IsRunning,
+        RestartCount = container.RestartCount,
     };
 
     private static EngineEndpoint EndpointOf(Container one) =>

@@ -256,6 +256,7 @@ internal sealed class Workload(World world, SplitMix64 random)
     {
         if (Pick(engine.Containers.Values.Where(container => !container.IsRunning && !container.IsLocked).ToArray()) is { } container)
         {
+            container.IsLeftToUser = true;
             Begin(engine.StartAsync(container));
         }
     }
@@ -281,7 +282,7 @@ internal sealed class Workload(World world, SplitMix64 random)
     {
         if (Pick(engine.Containers.Values.Where(container => !container.IsLocked && container.IsRunning).ToArray()) is { } container)
         {
-            Begin(engine.RestartAsync(container));
+            Begin(container.RestartsAlways ? engine.ExitAsync(container) : engine.RestartAsync(container));
         }
     }
 

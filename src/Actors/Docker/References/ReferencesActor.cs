@@ -1,37 +1,34 @@
-using MeshNet.Actors.Health;
+using MeshNet.Actors.Docker.Repair;
 
 namespace MeshNet.Actors.Docker.References;
 
 /// <summary>
-/// Reports to the mesh which networks local containers refer to, running or not, so that no other host removes them (R13), and repairs references left stale by a
-/// recreated network (R14). While the engine is down, the mesh keeps the last report. The work queue's keys are the containers to repair; every listing
-/// ends their back-off.
+/// Reports to the mesh which networks local containers refer to, running or not, so that no other host removes them
+/// (R13), and to the repairer the references that a recreated network has left stale (R14). While the engine is down,
+/// the mesh keeps the last report.
 /// </summary>
-internal sealed class ReferencesActor : WorkQueueActor
+internal sealed class ReferencesActor : TaskActor
 {
     private readonly IEngine _engine;
-    private readonly MeshActors _mesh;
+    private readonly IActorRef _mesh;
+    private readonly IActorRef _repair;
     private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, Problem> _problems = new(StringComparer.Ordinal);
-    private readonly ProblemReporter _reporter = new(Context.System);
     private ImmutableSortedDictionary<string, EngineContainer> _containers = ContainerTable.Empty.ById;
     private MeshView? _view;
     private bool _isListed;
-    private bool _isAway;
     private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
 
-    public ReferencesActor(IEngine engine, MeshActors mesh, DockerOptions options)
-        : base(new(new(options.ListInterval, options.ListInterval)))
+    public ReferencesActor(IEngine engine, IActorRef mesh, IActorRef repair)
     {
         _engine = engine;
         _mesh = mesh;
+        _repair = repair;
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ => { _isAway = true; });
+        Receive<EngineAway>(_ => { });
         Receive<EngineEvent>(OnEvent);
         Receive<ContainerTable>(OnContainers);
         Receive<NetworkSeen>(OnNetworkSeen);
         Receive<MeshView>(OnView);
-        Receive<Repaired>(OnRepaired);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _reported = null);
         Receive<ListingWanted>(Context.Parent.Tell);
@@ -40,26 +37,23 @@ internal sealed class ReferencesActor : WorkQueueActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        _mesh.Mesh.Tell(GetMeshView.Instance);
+        _mesh.Tell(GetMeshView.Instance);
     }
-
-    protected override void PostStop() => _reporter.Clear();
 
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
-        (_isListed, _isAway) = (true, false);
+        _isListed = true;
         // Report again after every listing, whatever happened to the last report.
         _reported = null;
         _containers = listed.Containers.ById;
-        Queue.RemoveWaiting(_ => true);
         _networks.Clear();
         foreach (EngineNetwork network in listed.Listing.Networks)
         {
             _networks[network.Id] = network;
         }
 
-        StartSteps();
+        Report();
     }
 
     private void OnEvent(EngineEvent happened)
@@ -74,7 +68,7 @@ internal sealed class ReferencesActor : WorkQueueActor
                 break;
             case EngineEventKind.NetworkDestroyed:
                 _networks.Remove(happened.NetworkId);
-                StartSteps();
+                Report();
                 break;
         }
     }
@@ -84,7 +78,7 @@ internal sealed class ReferencesActor : WorkQueueActor
         if (!ReferenceEquals(table.ById, _containers))
         {
             _containers = table.ById;
-            StartSteps();
+            Report();
         }
     }
 
@@ -93,7 +87,7 @@ internal sealed class ReferencesActor : WorkQueueActor
         if (seen.Network is { } network)
         {
             _networks[network.Id] = network;
-            StartSteps();
+            Report();
         }
     }
 
@@ -103,7 +97,7 @@ internal sealed class ReferencesActor : WorkQueueActor
         _view = view;
         if (changed)
         {
-            StartSteps();
+            Report();
         }
     }
 
@@ -113,7 +107,7 @@ internal sealed class ReferencesActor : WorkQueueActor
         || last.Networks.Count != view.Networks.Count
         || view.Networks.KeysChangedSince(last.Networks, (former, now) => former.Closing == now.Closing && former.NameLoses == now.NameLoses).Count > 0;
 
-    protected override void StartSteps()
+    private void Report()
     {
         if (_view is null || !_isListed)
         {
@@ -125,107 +119,19 @@ internal sealed class ReferencesActor : WorkQueueActor
         if (_reported is null || !uses.SequenceEqual(_reported))
         {
             _reported = uses;
-            _mesh.Mesh.Tell(new ReportNetworkUses(uses));
+            _mesh.Tell(new ReportNetworkUses(uses));
         }
 
-        foreach (EngineContainer container in _containers.Values.Where(IsIdle).ToArray())
-        {
-            ImmutableArray<(EngineReference, EngineNetwork)> broken = [.. references.Broken(container)];
-            if (broken.IsEmpty)
-            {
-                Queue.Remove(container.Id);
-            }
-            else if (!_isAway && Queue.TryStart(container.Id, Now))
-            {
-                Repair(container, broken);
-            }
-        }
-
-        string[] over =
+        // Reconnecting a running or restarting container would give it a second endpoint.
+        StaleReference[] stale =
         [
-            .. _problems.Keys.Where(id => !_containers.TryGetValue(id, out EngineContainer? container) || !references.Broken(container).Any()),
+            .. from container in _containers.Values
+               where !container.Running && !container.Restarting
+               from one in references.Broken(container)
+               select new StaleReference(container.Id, one.Present.Name, one.Reference.NetworkId, one.Present.Id),
         ];
-        if (over.Length > 0)
-        {
-            Array.ForEach(over, id => _problems.Remove(id));
-            ReportProblems();
-        }
+        _repair.Tell(stale);
     }
-
-    /// <summary>Reconnecting a running or restarting container would give it a second endpoint.</summary>
-    private bool IsIdle(EngineContainer container) =>
-        !container.Running && !container.Restarting && !Queue.IsRunning(container.Id);
-
-    private void Repair(EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
-    {
-        string names = string.Join(", ", broken.Select(one => one.Present.Name));
-        Await(
-            RepairAsync(container, broken),
-            notice => new Repaired(container.Id, notice, Failure: null),
-            failure => new Repaired(
-                container.Id, Notice: null, DockerProblems.StaleReference.Raise(container.Name, (container: container.Name, networks: names, error: failure.Message))));
-    }
-
-    /// <summary>Inspects again before changing anything, because the references may be stale.</summary>
-    private async Task<Problem?> RepairAsync(
-        EngineContainer container, ImmutableArray<(EngineReference Reference, EngineNetwork Present)> broken)
-    {
-        EngineContainerDetails? details = await _engine.InspectContainerAsync(container.Id, CancellationToken.None);
-        if (details is null or { Running: true })
-        {
-            return null;
-        }
-
-        bool isReconnected = false;
-        foreach ((EngineReference reference, EngineNetwork present) in broken)
-        {
-            // Docker sends no event when a stopped container is disconnected, or connected with other settings.
-            bool isStale = details.Endpoints.Any(endpoint => endpoint.NetworkId == reference.NetworkId);
-            if (isStale && await _engine.InspectNetworkAsync(reference.NetworkId, CancellationToken.None) is null)
-            {
-                await _engine.ReconnectAsync(container.Id, reference.NetworkName, present.Id, CancellationToken.None);
-                isReconnected = true;
-            }
-        }
-
-        if (!isReconnected)
-        {
-            return null;
-        }
-
-        if (details.NeverRan || details.RestartPolicy is not ("always" or "unless-stopped") || details.StartError.Length == 0)
-        {
-            return DockerProblems.Reconnected.Raise(container.Name, (container: container.Name, started: ""));
-        }
-
-        await _engine.StartContainerAsync(container.Id, CancellationToken.None);
-        return DockerProblems.Reconnected.Raise(container.Name, (container: container.Name, started: ", and has been, because its restart policy asks for it"));
-    }
-
-    private void OnRepaired(Repaired repaired)
-    {
-        // An attempt counts as failed until the table shows the new reference.
-        Queue.Failed(repaired.Id, Now);
-        if (!_containers.ContainsKey(repaired.Id))
-        {
-            return;
-        }
-
-        if (repaired.Notice is { } notice)
-        {
-            Context.Parent.Tell(new Notice(notice));
-            Context.Parent.Tell(new LookupWanted(repaired.Id));
-        }
-        else if (repaired.Failure is { } failure)
-        {
-            _problems[repaired.Id] = failure;
-            ReportProblems();
-        }
-    }
-
-    private void ReportProblems() => _reporter.Report(_problems.Values);
 
     private sealed record NetworkSeen(EngineNetwork? Network);
-
-    private sealed record Repaired(string Id, Problem? Notice, Problem? Failure);
 }

@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Docker.Revive;
+namespace MeshNet.Actors.Docker.Repair;
 
 /// <summary>What the store keeps of <see cref="ExpectedNetworks"/>.</summary>
 /// <param name="SettledError">The error of a start after which the container had all its networks.</param>

@@ -3,7 +3,7 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Actors.Tests.Docker;
 
 /// <summary>Docker 29 drops a network from a container whose start fails after CreateEndpoint.</summary>
-public sealed class LostNetworksTests : EngineTestKit
+public sealed class DroppedNetworksTests : EngineTestKit
 {
     private const string JoinFailed = "failed to set up container networking: remote: no answer from driver";
 
@@ -11,7 +11,7 @@ public sealed class LostNetworksTests : EngineTestKit
     private static readonly ConfiguredNetwork Demo = new("demo", ["--alias=sql", "--ip=10.50.0.9"]);
     private static readonly ConfiguredNetwork Front = new("front", []);
 
-    public LostNetworksTests()
+    public DroppedNetworksTests()
     {
         Engine.Version = "29.7.2";
         Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
@@ -42,6 +42,7 @@ public sealed class LostNetworksTests : EngineTestKit
     {
         Start();
         Engine.Hold("connect c");
+        Engine.StartedAt = "after a boot";
         RestartDaemon(() => Become(running: false, JoinFailed, Front));
         Advance(TimeSpan.FromSeconds(1));
         Assert.DoesNotContain("start c", Engine.Calls);

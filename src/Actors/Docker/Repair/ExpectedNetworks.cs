@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Docker.Revive;
+namespace MeshNet.Actors.Docker.Repair;
 
 /// <summary>
 /// The networks that one container should have. Docker 29 drops a network from a container whose start fails after
@@ -48,11 +48,4 @@ internal sealed class ExpectedNetworks(SavedNetworks saved)
     private static bool IsEarly(string error) =>
         !error.Contains("external connectivity", StringComparison.Ordinal)
         && s_earlyErrors.Any(early => error.Contains(early, StringComparison.Ordinal));
-}
-
-/// <summary>To the revival: the networks without which a container must not be started, by its id.</summary>
-internal sealed record RequiredNetworks(ImmutableSortedDictionary<string, SavedNetworks> ById)
-{
-    public bool AreMissingIn(EngineContainerDetails container) => ById.GetValueOrDefault(container.Id, new([]))
-        .Networks.Any(network => container.Endpoints.All(endpoint => endpoint.NetworkName != network.Name));
 }

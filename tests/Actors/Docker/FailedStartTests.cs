@@ -2,11 +2,11 @@ using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.Tests.Docker;
 
-public sealed class ReviveTests : EngineTestKit
+public sealed class FailedStartTests : EngineTestKit
 {
     private const string PluginMissing = "failed to create endpoint web on network demo: plugin \"meshnet\" not found";
 
-    public ReviveTests() => Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
+    public FailedStartTests() => Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
 
     private IEnumerable<string> Unrevived =>
         Reported().Where(problem => problem.Type == DockerProblems.NotRevived).Select(problem => problem.Message);
@@ -51,6 +51,7 @@ public sealed class ReviveTests : EngineTestKit
     {
         Start();
         Stopped("always", "demo", "remote: network demo (10.50.0.0/30) has no free address: every owner was asked and has none");
+        Change(web => web with { RestartCount = 1 });
         Advance(TimeSpan.FromSeconds(31));
         Assert.Contains("start c", Engine.Calls);
     }
@@ -78,11 +79,12 @@ public sealed class ReviveTests : EngineTestKit
     [Fact]
     public void One_that_waits_for_its_next_restart_is_started_when_that_fails_although_no_event_tells_of_it()
     {
-        Stopped("always", "demo", "");
         Start();
+        Stopped("always", "demo", "");
+        Change(web => web with { Restarting = true, RestartCount = 1 });
         Advance(TimeSpan.FromMinutes(5));
 
-        Engine.Details[Mesh.EngineId('c')] = Engine.Details[Mesh.EngineId('c')] with { StartError = PluginMissing };
+        Change(web => web with { Restarting = false, StartError = PluginMissing });
         Advance(TimeSpan.FromSeconds(31));
         Assert.Contains("start c", Engine.Calls);
     }
@@ -206,6 +208,86 @@ public sealed class ReviveTests : EngineTestKit
         Do(() => Engine.Release("start c"));
         Assert.Contains("start d", Engine.Calls);
     }
+
+    /// <summary>Before Docker 28, it leaves the count of an earlier crash and the mark of the stop.</summary>
+    [Theory]
+    [InlineData("always", 0, false)]
+    [InlineData("unless-stopped", 0, false)]
+    [InlineData("always", 3, true)]
+    [InlineData("unless-stopped", 3, true)]
+    public void A_start_by_hand_is_not_repeated_also_by_the_next_daemon(string policy, int restarts, bool isMarked)
+    {
+        Start();
+        Stopped(policy, "demo", PluginMissing);
+        Change(web => web with { RestartCount = restarts });
+        MarkAsStopped(isMarked);
+        Advance(TimeSpan.FromMinutes(5));
+        RestartDaemon();
+        Assert.DoesNotContain("start c", Engine.Calls);
+    }
+
+    [Fact]
+    public void A_start_by_hand_after_the_last_restart_of_a_policy_is_not_repeated()
+    {
+        Stopped("on-failure", "demo", "");
+        Change(web => web with { RestartCount = 3 });
+        Start();
+        Change(web => web with { StartError = PluginMissing });
+        Advance(TimeSpan.FromMinutes(5));
+        Assert.DoesNotContain("start c", Engine.Calls);
+    }
+
+    [Theory]
+    [InlineData("always", true)]
+    [InlineData("unless-stopped", false)]
+    public void At_its_own_start_docker_tries_a_stopped_container_only_if_it_is_to_run_always(string policy, bool tries)
+    {
+        Start();
+        Stopped(policy, "demo", PluginMissing);
+        MarkAsStopped(true);
+        Engine.StartedAt = "after a boot";
+        RestartDaemon();
+        Assert.Equal(tries, Engine.Calls.Contains("start c"));
+    }
+
+    [Fact]
+    public void The_next_daemon_goes_on_trying_although_a_retry_has_reset_dockers_count()
+    {
+        Start();
+        Stopped("always", "demo", PluginMissing);
+        Change(web => web with { RestartCount = 1 });
+        Engine.Refusals["start c"] = "remote: network demo is full";
+        Advance(TimeSpan.FromSeconds(31));
+
+        Change(web => web with { RestartCount = 0 });
+        Engine.Refusals.Clear();
+        RestartDaemon();
+        Assert.True(Engine.Details[Mesh.EngineId('c')].Running);
+    }
+
+    [Fact]
+    public void The_events_of_a_failed_start_do_not_shorten_the_pause()
+    {
+        Engine.Version = "29.7.2";
+        Stopped("always", "demo", PluginMissing);
+        Engine.Configure(Mesh.EngineId('c'), new("web", Running: false, PluginMissing, [new("demo", [])]));
+        Engine.Refusals["start c"] = "remote: network demo is full";
+        Start();
+        Do(() => Sys.EventStream.Publish(new ContainerConnecting("web")));
+        Assert.Single(Engine.Calls, "start c");
+    }
+
+    private void RestartDaemon()
+    {
+        Do(() => Sys.Stop(Events));
+        Start();
+    }
+
+    private void MarkAsStopped(bool isMarked) =>
+        Engine.Configs[Mesh.EngineId('c')] = new("web", Running: false, "", []) { IsStoppedByUser = isMarked };
+
+    private void Change(Func<EngineContainerDetails, EngineContainerDetails> change) =>
+        Engine.Details[Mesh.EngineId('c')] = change(Engine.Details[Mesh.EngineId('c')]);
 
     private void Stopped(string policy, string mode, string error)
     {

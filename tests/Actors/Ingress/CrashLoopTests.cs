@@ -1,0 +1,79 @@
+using MeshNet.Actors.Docker;
+using MeshNet.Actors.Ingress;
+using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Actors.Tests.Ingress;
+
+public sealed class CrashLoopTests : EngineTestKit
+{
+    private static readonly string Shop = Mesh.EngineId('c');
+
+    public CrashLoopTests()
+    {
+        Engine.Containers.Add(Mesh.Container('c', "shop", labels: ("meshnet.ingress", "8080:80")));
+        Answers[typeof(DescribeAttribute)] = question =>
+        {
+            Announce((DescribeAttribute)question);
+            return Acknowledged.Instance;
+        };
+        Sys.ActorOf(PropsFactory.Create(() => new CrashLoopsActor(Actors.Mesh)));
+        Start();
+    }
+
+    private IEnumerable<string> Crashes =>
+        Reported().Where(problem => problem.Type == IngressProblems.Crashing).Select(problem => problem.Message);
+
+    [Fact]
+    public void A_single_crash_is_no_loop()
+    {
+        Crash(times: 1);
+        Advance(TimeSpan.FromMinutes(2));
+        Assert.Empty(Questions<DescribeAttribute>());
+    }
+
+    [Fact]
+    public void A_loop_is_a_problem_until_the_container_has_run_for_ten_seconds()
+    {
+        Crash(times: 5);
+        Assert.Equal(
+            "ingress port 8080/tcp has 0 of 1 containers running, because container shop keeps crashing",
+            Assert.Single(Crashes));
+
+        Advance(TimeSpan.FromSeconds(5));
+        Assert.Single(Crashes);
+        Advance(TimeSpan.FromSeconds(5));
+        Assert.Empty(Crashes);
+    }
+
+    [Fact]
+    public void A_loop_ends_when_the_user_stops_the_container()
+    {
+        Crash(times: 5);
+        Assert.Single(Crashes);
+
+        Become(running: false, restarting: false, EngineEventKind.ContainerStopped);
+        Assert.Empty(Crashes);
+    }
+
+    private void Crash(int times)
+    {
+        for (int round = 0; round < times; round++)
+        {
+            Become(running: false, restarting: true, EngineEventKind.ContainerDied);
+            Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+        }
+    }
+
+    private void Become(bool running, bool restarting, EngineEventKind kind)
+    {
+        Engine.Containers[0] = Engine.Containers[0] with { Running = running, Restarting = restarting };
+        Do(() => Engine.Emit(kind, containerId: Shop));
+        Advance(TimeSpan.FromSeconds(2));
+    }
+
+    private void Announce(DescribeAttribute attribute) => Sys.EventStream.Publish(View with
+    {
+        Attributes = View.Attributes.SetItem(Mesh.Self, new(Mesh.NoText.Add(attribute.Name, attribute.Value))),
+    });
+}
