@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using MeshNet.Contracts;
+using MeshNet.Hocon;
 
 namespace MeshNet.Daemon.Journal;
 
@@ -16,16 +17,9 @@ internal static partial class EventStart
     /// <exception cref="ControlException">The text is invalid or in the future.</exception>
     public static DateTime Parse(string text, DateTime now)
     {
-        if (Ago().Match(text) is { Success: true } ago)
+        if (Durations.HasUnit(text) && Durations.Parse(text) is { Ticks: >= 0 } ago)
         {
-            double seconds = double.Parse(ago.Groups["count"].ValueSpan, CultureInfo.InvariantCulture) * ago.Groups["unit"].Value switch
-            {
-                "s" => 1,
-                "m" => 60,
-                "h" => 3600,
-                _ => 86400,
-            };
-            return seconds < (now - DateTime.MinValue).TotalSeconds ? now.AddSeconds(-seconds) : DateTime.MinValue;
+            return ago < now - DateTime.MinValue ? now - ago : DateTime.MinValue;
         }
 
         const DateTimeStyles ToUtc = DateTimeStyles.AdjustToUniversal;
@@ -39,9 +33,6 @@ internal static partial class EventStart
             ? time
             : throw ControlException.BadRequest($"'{text}' is in the future: this host's clock says {now:yyyy-MM-dd'T'HH:mm:ss'Z'}");
     }
-
-    [GeneratedRegex(@"^(?<count>[0-9]{1,9})(?<unit>[smhd])\z")]
-    private static partial Regex Ago();
 
     /// <summary>A zone is required, as hosts' local times may differ.</summary>
     [GeneratedRegex(@"(Z|[+-][0-9]{2}:[0-9]{2})\z")]
