@@ -273,7 +273,7 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
 
         string[] errors = [.. Faults.Where(fault => fault.Object != KernelObject.Engine && Explain(fault) is null).Select(fault => fault.Message).Distinct()];
         Problem? error = errors.Length == 0 ? null : ReconcilerProblems.KernelError.Raise(Title, (part: Title, error: KernelResult.Summary("; ", errors)));
-        _problems.Report(Faults.Select(Explain).Prepend(error).Prepend(_repairs.Notice).OfType<Problem>().Concat(Problems()).Take(ProblemsMax));
+        _problems.Report(Faults.Select(Explain).Prepend(error).OfType<Problem>().Concat(Problems()).Take(ProblemsMax));
         OnSettled();
     }
 }

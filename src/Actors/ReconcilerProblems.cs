@@ -19,13 +19,6 @@ public static class ReconcilerProblems
     {
         Delay = TimeSpan.FromSeconds(25),
     };
-
-    public static readonly ProblemType<(string part, string count, string repair)> Repaired = new(
-        "drift-repaired", Severity.Notice, "{part}: kernel objects were changed externally and repaired ({count} so far); the last repair: {repair}", Remedy.None)
-    {
-        HasOwnEvent = true,
-        Help = "Another program or a person changed what the daemon had set up. If it recurs, look for a firewall script or a network manager.",
-    };
 }
 
 /// <summary>The kernel objects repaired since the daemon started, by <see cref="ReconcilerOptions.Part"/>. Thread-safe.</summary>

@@ -1,12 +1,11 @@
 namespace MeshNet.Actors;
 
-/// <summary>Reports the repairs of one part of the kernel: in the log, as an event, in <c>meshnet_repairs_total</c> and as a notice.</summary>
+/// <summary>Reports the repairs of one part of the kernel: in the log, as an event and in the metrics.</summary>
 public sealed class RepairLog
 {
     private readonly ActorSystem _system;
     private readonly ILoggingAdapter _log;
     private readonly string _part;
-    private long _repairs;
 
     /// <param name="part">The metric's label.</param>
     public RepairLog(ActorSystem system, ILoggingAdapter log, string part)
@@ -15,19 +14,14 @@ public sealed class RepairLog
         RepairCounters.Of(system).Add(part, 0);
     }
 
-    /// <summary>Null before the first repair.</summary>
-    public Problem? Notice { get; private set; }
-
     /// <summary>Call it only after the effect of the edits was read back from the kernel (I10).</summary>
     /// <param name="title">The part's name in messages.</param>
     /// <param name="subject">The subject of the event.</param>
     /// <param name="about">The fields of the log entry.</param>
     public void Add(string title, string subject, About about, KernelResult repair)
     {
-        _repairs += repair.Count;
         RepairCounters.Of(_system).Add(_part, repair.Count);
         string edits = about.Container is { Length: > 0 } container ? $"{repair} (container {container})" : repair.ToString();
-        Notice = ReconcilerProblems.Repaired.Raise(title, (part: title, count: _repairs.ToString(CultureInfo.InvariantCulture), repair: edits));
         string text = $"{title}: kernel state was changed outside meshnet and repaired: {edits}";
         _log.Warning("{0}", about.Says(text));
         _system.EventStream.Publish(new MeshEvent(EventKind.Repaired, subject, text));

@@ -7,22 +7,34 @@ namespace MeshNet.Actors.Tests;
 public abstract class ActorTestKit : DeterministicTestKit
 {
     private readonly TestProbe _unhandled;
+    private readonly TestProbe _events;
+    private string _lastRepair = "";
 
     protected ActorTestKit()
         : base(Dispatchers.Blocking, Dispatchers.State, Dispatchers.Packets)
     {
         _unhandled = CreateTestProbe();
         Sys.EventStream.Subscribe<UnhandledMessage>(_unhandled.Ref);
+        _events = CreateTestProbe();
+        Sys.EventStream.Subscribe<MeshEvent>(_events.Ref);
     }
 
-    /// <summary>The messages of the problems that are reported now, without the notice of a repair.</summary>
-    protected string[] Problems => [.. Reported().Where(problem => problem.Type != ReconcilerProblems.Repaired).Select(problem => problem.Message)];
+    /// <summary>The messages of the problems that are reported now.</summary>
+    protected string[] Problems => [.. Reported().Select(problem => problem.Message)];
 
-    /// <summary>The repairs of a part, and the last one as the notice describes it.</summary>
+    /// <summary>The repairs of a part, and the last one as its event describes it.</summary>
     protected (long Count, string Last) Repairs(string part)
     {
-        string notice = Reported().SingleOrDefault(problem => problem.Type == ReconcilerProblems.Repaired)?.Message ?? "";
-        return (RepairCounters.Of(Sys).ByPart[part], notice.Split("the last repair: ")[^1]);
+        RunUntilIdle();
+        while (_events.HasMessages)
+        {
+            if (_events.ExpectMsg<MeshEvent>() is { Kind: EventKind.Repaired } repair)
+            {
+                _lastRepair = repair.Text.Split("repaired: ")[^1];
+            }
+        }
+
+        return (RepairCounters.Of(Sys).ByPart[part], _lastRepair);
     }
 
     protected ImmutableArray<Problem> Reported()

@@ -95,6 +95,14 @@ public sealed class LabHost(DockerLab lab, int number)
 
     public async Task<string> Status() => (await MeshNet("status")).Output;
 
+    /// <summary>The texts of the events <c>repaired</c> since that time.</summary>
+    public async Task<string> RepairsSince(DateTime time)
+    {
+        JsonElement[] events = JsonSerializer.Deserialize<JsonElement[]>(await AskMesh($"events?since={time:O}"))!;
+        IEnumerable<JsonElement> repairs = events.Where(row => row.GetProperty("Kind").GetString() == "repaired");
+        return string.Join('\n', repairs.Select(row => row.GetProperty("Text")));
+    }
+
     /// <summary>Joins the mesh, by the line that its first host printed; or by another token.</summary>
     public Task<CommandResult> Join(string? token = null, params string[] options) =>
         Exec(Command.DefaultTimeout, ["meshnet", .. lab.JoinLine[4..], .. options], input: $"{token ?? lab.Token}\n");

@@ -313,8 +313,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             }
         }
 
-        Problem?[] repairs = [_dnsRepairs.Notice, _virtualIpRepairs.Notice];
-        _problems.Report(_health.Problems(_sandboxes.Values, _running, _containers).Concat(repairs.OfType<Problem>()));
+        _problems.Report(_health.Problems(_sandboxes.Values, _running, _containers));
     }
 
     /// <summary>Takes the engine's report on the sandbox's container.</summary>

@@ -92,7 +92,7 @@ public static class DoctorProblems
         Severity.Notice,
         "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"))
     {
-        Help = "No other host or client could test a port or the advertised address. Run doctor again when one is "
+        Help = "No other host or client could test a port or the advertised address. Repeat the test when one is "
             + "connected.",
     };
 

@@ -56,7 +56,7 @@ public static class ProblemRegistry
         new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
         new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
         new("Network options", [OptionProblems.Unchecked]),
-        new("Kernel", [ReconcilerProblems.KernelError, ReconcilerProblems.Repaired]),
+        new("Kernel", [ReconcilerProblems.KernelError]),
         .. FeatureList.All.SelectMany(feature => feature.Problems),
         new("Doctor", DoctorProblems.All),
         new("Trace", TraceProblems.All),

@@ -68,12 +68,13 @@ public sealed class InstallationTests : IAsyncLifetime
         _ = (await host.Exec("sh", "-ec", $"echo '{pools}' >/etc/docker/daemon.json")).Output;
 
         _ = (await _lab.Script("crash", ["2"])).Output;
+        DateTime boot = DateTime.UtcNow;
         _ = (await _lab.Script("boot", ["2"])).Output;
 
         await Eventually.Prints(
             "eth1 is in the pool", () => host.In("lasting", "ip", "address", "show", "eth1"), text => text.Contains("inet 10.200.255.2/24", StringComparison.Ordinal));
         string status = await host.Status();
         Assert.DoesNotContain("took longer than driver.start-timeout", status, StringComparison.Ordinal);
-        Assert.DoesNotContain("network demo: kernel objects were changed externally", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("network demo:", await host.RepairsSince(boot), StringComparison.Ordinal);
     }
 }

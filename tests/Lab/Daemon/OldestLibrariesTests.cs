@@ -6,6 +6,7 @@ public sealed class OldestLibrariesTests(DockerLab lab) : LabTest(lab)
     [Fact]
     public async Task Containers_have_names_virtual_ips_ipv6_policy_and_ingress()
     {
+        DateTime start = DateTime.UtcNow;
         await Restart("--oldest-libraries");
         try
         {
@@ -31,7 +32,7 @@ public sealed class OldestLibrariesTests(DockerLab lab) : LabTest(lab)
             _ = (await Node1.Docker("rm", "-f", "listed")).Output;
             Assert.Contains("bullseye/libnftables", (await Node1.Exec("sh", "-c", "cat /proc/$(cat /run/lab/meshnet.pid)/maps")).Output, StringComparison.Ordinal);
             Assert.Matches("ok +kernel: .* nftables tables", (await Node1.Exec("env", "LD_LIBRARY_PATH=/var/cache/meshnet-lab/libraries/bullseye", "meshnet", "doctor")).Output);
-            Assert.DoesNotContain("repaired", await Node1.Status(), StringComparison.Ordinal);
+            Assert.Equal("", await Node1.RepairsSince(start));
         }
         finally
         {

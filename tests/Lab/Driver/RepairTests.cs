@@ -81,10 +81,12 @@ public sealed class RepairTests(DockerLab lab) : LabTest(lab)
     {
         await ClusterOracle.Agrees(Hosts);
         long before = Count(await Status(), counter);
+        DateTime start = DateTime.UtcNow;
         await destroy();
         (_, TimeSpan took) = await Eventually.Becomes(
-            $"{deed}: '{words}' is said and {counter} grows", Status,
-            status => Count(status, counter) > before && status.GetProperty("Notices").ToString().Contains(words, StringComparison.Ordinal),
+            $"{deed}: '{words}' is said and {counter} grows",
+            async () => (Count: Count(await Status(), counter), Said: await Node1.RepairsSince(start)),
+            now => now.Count > before && now.Said.Contains(words, StringComparison.Ordinal),
             TimeSpan.FromSeconds(seconds));
         Figures.Print($"{deed}: repaired within {Figures.Milliseconds(took)}");
         await ClusterOracle.Agrees(Hosts);

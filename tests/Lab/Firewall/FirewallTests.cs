@@ -58,6 +58,7 @@ public sealed class FirewallTests : IAsyncLifetime
         await StartContainers();
         await IsHealthy();
 
+        DateTime start = DateTime.UtcNow;
         _ = (await Host.Exec("sh", "-ec", flush)).Output;
 
         await Eventually.Prints("the problem shows", () => Host.MeshNet("status"), said => said.Contains(RestartDocker, StringComparison.Ordinal), s_promised);
@@ -65,7 +66,7 @@ public sealed class FirewallTests : IAsyncLifetime
         Assert.Equal(Host.Address, await AddressSeenOutside("labelled"));
         string doctor = (await Host.MeshNet("doctor")).Stdout;
         Assert.True(doctor.Contains($"WRONG   firewall: {RestartDocker}", StringComparison.Ordinal), doctor);
-        bool isCalledRepaired = (await Host.Status()).Contains("docker_gwbridge: ", StringComparison.Ordinal);
+        bool isCalledRepaired = (await Host.RepairsSince(start)).Contains("docker_gwbridge: ", StringComparison.Ordinal);
         Assert.True(!isCalledRepaired || await AddressSeenOutside("plugged") == Host.Address);
 
         await RestartEngine(":");
