@@ -20,7 +20,10 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
             // The last release's rules, with their faults, hold until the new daemon's first pass. A flow that began
             // under them would keep its container.
             Probe[] single =
-                [.. all.Where(probe => !probe.IsFlow).Select(probe => probe with { Owners = null, MayLag = true })];
+            [
+                .. all.Where(probe => probe is { IsFlow: false, IsForbiddenLookup: false })
+                    .Select(probe => probe with { Owners = null, MayLag = true }),
+            ];
             if (await Settle(single) is { Length: > 0 } lasting)
             {
                 return lasting;
@@ -54,6 +57,7 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
                     pending = [.. found.Select(finding => finding.Probe!)];
                 }
 
+                found = [.. await Wiretap.Take(lab), .. found];
                 found = [.. found.OrderByDescending(one => one.IsFinal), .. await JudgeStatus(found.Length > 0)];
                 if (found.Length == 0 || found[0].IsFinal || isLast)
                 {

@@ -4,6 +4,10 @@ namespace MeshNet.Lab.Tests.WholeHosts;
 internal static class EgressModel
 {
     public const string InternetName = "outside.example";
+
+    /// <summary>No list has a name in this domain, so only a leak brings one to the internet's DNS server.</summary>
+    public const string ForbiddenDomain = "forbidden.example";
+
     public const string ThroughEdge = "internet@cloud";
 
     private const string Lan = "192.168.1.0/24";
@@ -11,6 +15,8 @@ internal static class EgressModel
     private const string ByName = $"{InternetName} tcp/7000";
 
     public static readonly string[] Lists = ["none", "internet", TcpOnly, Lan, ByName, ThroughEdge];
+
+    public static bool RestrictsLookups(Container client) => client.Egress is "none" or Lan or ByName;
 
     public static bool Allows(Container? client, string target, Port port)
     {

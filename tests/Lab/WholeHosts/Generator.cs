@@ -26,6 +26,17 @@ internal sealed class Generator
 
     private static Network BridgeOf(int host) => new($"bridge{host}", host, Shape.Bridge);
 
+    /// <summary>Every second container gets a list if it is on a bridge, and a bridge if it has a list.</summary>
+    private static Container WithBridgeAndList(Container container, int index) => container switch
+    {
+        _ when index % 2 == 1 => container,
+        { Networks: [{ IsBridge: true }] } =>
+            container with { Egress = EgressModel.Lists[index / 2 % EgressModel.Lists.Length] },
+        { Egress: not null, IsLabelled: false } =>
+            container with { Networks = [.. container.Networks, BridgeOf(container.Host)] },
+        _ => container,
+    };
+
     private Plan DrawPlan()
     {
         int count = _random.Next(10, 21);
@@ -37,8 +48,8 @@ internal sealed class Generator
         int[] upgraded = Chance(15) ? Pick<int[]>(Topology.Members, [Pick(Topology.Members)]) : [];
 
         // The last release obeys an image's labels.
-        IEnumerable<Container> containers =
-            _containers.Select((one, index) => one with { HasLooseImage = upgraded.Length == 0 && index % 4 == 0 });
+        IEnumerable<Container> containers = _containers.Select(WithBridgeAndList)
+            .Select((one, index) => one with { HasLooseImage = upgraded.Length == 0 && index % 4 == 0 });
         Plan plan = new([.. containers], upgraded, []);
         while (plan.Incidents.Length < IncidentCount)
         {

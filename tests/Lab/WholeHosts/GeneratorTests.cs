@@ -21,6 +21,20 @@ public sealed class GeneratorTests
     public void The_seeds_of_CI_have_every_kind_of_event() => Assert.Empty(Enum.GetValues<IncidentKind>().Except(
         WholeHostTests.SeedsOfCi.SelectMany(seed => Generator.Draw(seed).Incidents, (_, incident) => incident.Kind)));
 
+    [Fact]
+    public void The_seeds_of_CI_have_lists_on_and_beside_a_bridge_that_restrict_lookups()
+    {
+        Container[] listed =
+        [
+            .. WholeHostTests.SeedsOfCi.SelectMany(seed => Generator.Draw(seed).Containers)
+                .Where(one => one.Egress is not null && one.Networks[^1].IsBridge),
+        ];
+
+        Assert.Contains(listed, one => one.Networks.Length == 1);
+        Assert.Contains(listed, one => one.Networks.Length > 1);
+        Assert.Contains(listed, EgressModel.RestrictsLookups);
+    }
+
     [Theory]
     [InlineData(Topology.Rented, "shop 203.0.113.10", null)]
     [InlineData(Topology.Rented, "shop 240.0.0.1", false)]

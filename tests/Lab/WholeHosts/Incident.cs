@@ -78,9 +78,9 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
     private Step Reconnect(World world, Container changed, string verb) =>
         Step(world.With(changed), changed.Docker($"network {verb} {Network.Name} {changed.Name}"));
 
-    /// <summary>A prune may have removed a network that nobody uses. An egress list does not cover a bridge.</summary>
+    /// <summary>A prune may have removed a network that nobody uses.</summary>
     private bool CanConnect(World world, Container one) => world.Networks.Except(one.Networks).Contains(Network)
-        && (!Network.IsBridge || (Network.Host == one.Host && one.Egress is null));
+        && (!Network.IsBridge || Network.Host == one.Host);
 
     private Container? RivalOf(World world, Container holder)
     {

@@ -118,6 +118,12 @@ internal static class Model
             }
         }
 
+        if (EgressModel.RestrictsLookups(container))
+        {
+            string name = $"{container.Name}.{EgressModel.ForbiddenDomain}";
+            yield return new(client, name, new(Topology.OutsidePort, "tcp"), []) { IsForbiddenLookup = true };
+        }
+
         Probe To(string target, Port port, string server, string source) =>
             new(client, target, port, EgressModel.Allows(container, target, port) ? [server] : []) { Source = source };
     }

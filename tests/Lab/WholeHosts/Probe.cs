@@ -40,6 +40,9 @@ internal sealed record Probe(Client Client, string Target, Port Port, string[] S
     /// <summary>An answer where none is allowed may be out of date, as a name is until the news has spread.</summary>
     public bool MayLag { get; init; }
 
+    /// <summary>The name does not exist, so it is <see cref="Wiretap"/> that tells whether the lookup left.</summary>
+    public bool IsForbiddenLookup { get; init; }
+
     public string Question(string address) =>
         $"{Port.Protocol},{address},{Port.Number}{(IsFlow ? $",{Topology.PeerPort}" : "")}";
 
