@@ -1,4 +1,3 @@
-using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
@@ -8,12 +7,8 @@ namespace MeshNet.Linux.Egress;
 /// <summary>Writes and removes the table and the interlock of each filtered link.</summary>
 internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 {
-    /// <limit of="Hosts" beyond="the oldest must look their names up again">
-    /// Ended or disconnected containers whose looked-up addresses are kept for their next link
-    /// </limit>
-    private const int UnlinkedMax = 128;
-
     private readonly Interlock _interlock = new(host);
+    private readonly LearnedNames _names = new(host.Namespace, clock);
 
     /// <summary>The inputs from which each link's table was last written, and the kernel's listing of it.</summary>
     private readonly Dictionary<int, (FilteredLink Link, EgressSite Site, string? Structure)> _written = [];
@@ -21,51 +16,26 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
     /// <summary>The inputs of each link's last comparison, unless that failed or a lookup has followed.</summary>
     private readonly Dictionary<int, (FilteredLink Link, EgressSite Site)> _compared = [];
 
-    private readonly Dictionary<int, Learned> _learned = [];
-    private readonly Dictionary<string, Learned> _byContainer = [];
-
     /// <summary>That of the host's ruleset before all links were last compared.</summary>
     private uint? _generation;
 
-    private TimeSpan Now => clock.GetElapsedTime(0);
-
-    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) =>
-        _learned.GetValueOrDefault(link)?.Addresses.All ?? [];
+    public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _names.AddressesOf(link);
 
     public bool IsAlias(int link, string name) =>
-        _written.TryGetValue(link, out (FilteredLink Link, EgressSite, string?) written)
-        && NameSets.PatternsOf(written.Link).Any(pattern => _learned[link].Aliases.Has(pattern, name, Now));
+        _written.GetValueOrDefault(link).Link is { } written && _names.IsAlias(written, name);
 
-    /// <summary>Opens a lookup's addresses, if the link's list has the name or one that leads to it.</summary>
-    /// <exception cref="NftablesException">The table is gone. The next one will have the addresses.</exception>
+    /// <inheritdoc cref="LearnedNames.Learn"/>
     public void Learn(int link, DnsLookup lookup)
     {
-        if (!_written.TryGetValue(link, out (FilteredLink Link, EgressSite Site, string?) written))
+        if (_written.GetValueOrDefault(link) is not ({ } written, var site, _))
         {
             return;
         }
 
-        Learned learned = _learned[link];
-        List<LearnedAddress> added = [];
-        List<SetElement> aliases = [];
-        foreach (string pattern in NameSets.PatternsOf(written.Link))
-        {
-            if (DomainPattern.Matches(pattern, lookup.Name) || learned.Aliases.Has(pattern, lookup.Name, Now))
-            {
-                added.AddRange(learned.Addresses.Learn(pattern, lookup, written.Site, Now));
-                aliases.AddRange(learned.Aliases.Learn(pattern, lookup, Now));
-            }
-        }
-
-        NftablesBatch batch = new();
-        foreach (int sibling in _written.Keys.Where(one => _learned[one] == learned))
-        {
-            _compared.Remove(sibling);
-            NameSets.Edit(_written[sibling].Link, added, batch.AddElements);
-            batch.AddElements(TableName.Parse($"{LinkRules.TablePrefix}{sibling}"), LearnedAliases.Set, aliases);
-        }
-
-        batch.Commit(host.Namespace, "open the addresses of a domain name");
+        FilteredLink[] siblings =
+            [.. _written.Values.Select(one => one.Link).Where(other => _names.AreShared(written, other))];
+        Array.ForEach(siblings, sibling => _compared.Remove(sibling.Link.Index));
+        _names.Learn(written, siblings, lookup, site);
     }
 
     /// <summary>The links that have a table, or had one before a flush.</summary>
@@ -124,7 +94,9 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         }
 
         NftablesTable.Delete($"{LinkRules.TablePrefix}{link}", host.Namespace);
-        ForgetLink(link);
+        _written.Remove(link);
+        _compared.Remove(link);
+        _names.Unlink(link);
     }
 
     /// <summary>Without a transaction, only an interlock and the use of learned addresses can change.</summary>
@@ -177,20 +149,13 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         }
 
         NftablesBatch batch = new();
-        Dictionary<LearnedAddress, long> open = NameSets.Read(filtered, present);
-        Learned names = FindLearned(filtered, present, plan.Site);
-        HashSet<IPAddress>? connected = null;
-        names.Addresses.Expire(
-            plan.Site, Now, open.GetValueOrDefault, address => (connected ??= ReadConnected()).Contains(address));
-        IReadOnlyCollection<LearnedAddress> learned = names.Addresses.All;
+        _names.Refresh(filtered, present, plan.Site);
 
         // The rules do not depend on the container, which may be known only after they are written.
         filtered = filtered with { Container = "" };
         if (present is not null && _written.GetValueOrDefault(index) == (filtered, plan.Site, present.Structure))
         {
-            NameSets.Edit(filtered, open.Keys.Except(learned), batch.DeleteElements);
-            NameSets.Edit(filtered, learned.Except(open.Keys), batch.AddElements);
-            names.Aliases.Write(TableName.Parse(name), present, Now, batch);
+            _names.Write(filtered, present, batch);
             batch.Commit(host.Namespace, $"change elements of table {name}");
             return null;
         }
@@ -214,67 +179,12 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
         }
 
         batch.AddCommands($"table {name} {{\n{LinkRules.Body(filtered, plan, around)}}}\n");
-        NameSets.Edit(filtered, learned, batch.AddElements);
-        names.Aliases.Write(TableName.Parse(name), present: null, Now, batch);
+        _names.Write(filtered, table: null, batch);
         batch.Commit(host.Namespace, $"write table {name}");
         _written[index] = (filtered, plan.Site, Read(name)?.Structure);
         return $"wrote table {name}";
     }
 
-    /// <summary>Takes over what a former link of the container has learned, and what an earlier daemon has.</summary>
-    private Learned FindLearned(FilteredLink link, TableContents? table, EgressSite site)
-    {
-        Learned? former = _learned.GetValueOrDefault(link.Link.Index);
-        Learned learned = former ?? new();
-        if (link is { Container.Length: > 0, Link.IsIngress: false } && link.Named.Any())
-        {
-            _byContainer.TryAdd(link.Container, learned);
-            learned = _byContainer[link.Container];
-        }
-
-        if (learned != former)
-        {
-            _learned[link.Link.Index] = learned;
-            Array.ForEach([.. NameSets.Read(link, table).Keys], one => learned.Addresses.Adopt(one, site, Now));
-            learned.Aliases.Adopt(table);
-        }
-
-        return learned;
-    }
-
-    /// <summary>Keeps what a container without a link has learned: it may be between two networks.</summary>
-    private void ForgetLink(int link)
-    {
-        _written.Remove(link);
-        _compared.Remove(link);
-        _learned.Remove(link, out Learned? learned);
-        learned?.UnlinkedAt = Now;
-        string[] unlinked =
-        [
-            .. _byContainer.Where(one => !_learned.ContainsValue(one.Value))
-                .OrderBy(one => one.Value.UnlinkedAt)
-                .Select(one => one.Key),
-        ];
-        Array.ForEach([.. unlinked.SkipLast(UnlinkedMax)], container => _byContainer.Remove(container));
-    }
-
-    /// <summary>The destinations of this host's connections. Another container's only delays an expiry.</summary>
-    private HashSet<IPAddress> ReadConnected()
-    {
-        using ConntrackOperations conntrack = ConntrackOperations.Open(host.Namespace);
-        AddressFamily[] families = [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6];
-        return [.. families.SelectMany(one => conntrack.List((_, _) => true, one)).Select(one => one.Destination)];
-    }
-
     private TableContents? Read(string table) =>
         TableContents.Read(TableName.Parse(table), host.Namespace, (_, layout) => !layout.IsDynamic);
-
-    private sealed class Learned
-    {
-        public LearnedAddresses Addresses { get; } = new();
-
-        public LearnedAliases Aliases { get; } = new();
-
-        public TimeSpan UnlinkedAt { get; set; }
-    }
 }
