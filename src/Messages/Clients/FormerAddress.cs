@@ -13,14 +13,8 @@ public sealed record FormerAddress(IPAddress Address, IPAddress Gateway)
     public static IEnumerable<FormerAddress> In(NetworkRecord network, uint address) => network.AddressesOf(address)
         .Zip(network.AddressesOf(network.Gateway), (own, gateway) => new FormerAddress(own, gateway));
 
-    /// <summary>Writes nothing for an empty list, as earlier versions do.</summary>
     internal static void WriteAll(WireWriter writer, ImmutableArray<FormerAddress> all)
     {
-        if (all.IsEmpty)
-        {
-            return;
-        }
-
         writer.Varint((ulong)all.Length);
         foreach (FormerAddress former in all)
         {

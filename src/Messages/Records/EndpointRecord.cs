@@ -22,6 +22,19 @@ public sealed record EndpointRecord(
 {
     private const int ShortIdLength = 12;
 
+    /// <summary>The fields at the end, in order. A record ends after the last one that is set.</summary>
+    private static readonly OptionalField[] s_optional =
+    [
+        new(one => !one.Labels.IsEmpty, (one, writer) => one.Labels.Write(writer)),
+        new(one => one.Kind != EndpointKind.Container, (one, writer) => writer.Byte((byte)one.Kind)),
+        new(one => !one.Sharers.IsEmpty, (one, writer) => StackSharer.WriteAll(writer, one.Sharers)),
+        new(
+            one => one.Ingress.Any(port => port.EncodedHosts is not null),
+            (one, writer) => one.WriteIngress(writer, hasHosts: true)),
+        new(one => one.Client is not null, (one, writer) => one.WriteClient(writer)),
+        new(one => !one.FormerAddresses.IsEmpty, (one, writer) => FormerAddress.WriteAll(writer, one.FormerAddresses)),
+    ];
+
     /// <summary>The ports that it serves; an earlier version does not write them.</summary>
     public ImmutableArray<PortRange> Ports { get; init; } = [];
 
@@ -174,41 +187,25 @@ public sealed record EndpointRecord(
         }
     }
 
-    /// <summary>Ends after the last field that differs from its default.</summary>
     private void WriteOptional(WireWriter writer)
     {
-        bool hasLastField = Client is not null || Ingress.Any(port => port.EncodedHosts is not null);
-        int fields = hasLastField ? 4
-            : !Sharers.IsEmpty ? 3
-            : Kind != EndpointKind.Container ? 2
-            : !Labels.IsEmpty ? 1
-            : 0;
-        if (fields >= 1)
+        int last = Array.FindLastIndex(s_optional, field => field.IsSet(this));
+        foreach (OptionalField field in s_optional.AsSpan(0, last + 1))
         {
-            Labels.Write(writer);
-        }
-
-        if (fields >= 2)
-        {
-            writer.Byte((byte)Kind);
-        }
-
-        if (fields >= 3)
-        {
-            StackSharer.WriteAll(writer, Sharers);
-        }
-
-        if (fields >= 4)
-        {
-            WriteIngress(writer, hasHosts: true);
-            Client?.Write(writer);
-            FormerAddress.WriteAll(writer, FormerAddresses);
+            field.Write(this, writer);
         }
     }
+
+    /// <summary>The format has no value for a missing client, so only a client can have later fields.</summary>
+    private void WriteClient(WireWriter writer) =>
+        (Client ?? throw new InvalidOperationException($"endpoint {Name} has a client's fields, but no client"))
+        .Write(writer);
 
     public bool Equals(EndpointRecord? other) => other is not null && Encode().AsSpan().SequenceEqual(other.Encode());
 
     public override int GetHashCode() => HashCode.Combine(Name, Address, Mac, ContainerId);
+
+    private sealed record OptionalField(Func<EndpointRecord, bool> IsSet, Action<EndpointRecord, WireWriter> Write);
 }
 
 /// <summary>What is behind an endpoint.</summary>
