@@ -46,12 +46,14 @@ public sealed class OutsideNamesTests : IDisposable
         string file = Path.GetTempFileName();
         try
         {
-            await File.WriteAllTextAsync(file, "# none\n");
+            // The file cannot name a port, so this server has a loopback address of its own.
+            string address = $"127.53.{Random.Shared.Next(256)}.{Random.Shared.Next(1, 255)}";
+            using FakeResolver named = new(null, address, new() { ["example.org"] = "192.0.2.8" }, port: 53);
+            await File.WriteAllTextAsync(file, $"nameserver {address}\n");
             await using NameServers servers = await ServeAsync(
                 engineResolver: false, TestTables.Demo(), new NameServerSettings { HostResolverFile = file });
 
-            Assert.Equal("SERVFAIL 0", _sandbox.DigStatus("example.org"));
-            Assert.Equal(1, servers.Counts.Failed);
+            Assert.Equal(["192.0.2.8"], _sandbox.Dig("example.org"));
         }
         finally
         {
