@@ -18,15 +18,26 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
         return new(await status.ConfigureAwait(false), await gossip.ConfigureAwait(false));
     }
 
-    /// <summary>Where plain VXLAN to another member goes; null if the pair is not plain, because its address may then be that of some other machine at this site.</summary>
+    /// <summary>Where plain VXLAN to another member goes.</summary>
+    /// <returns>Null if the pair is not plain: the member's address may then be another machine's here.</returns>
     public static IPAddress? PlainAddress(MeshView view, MembershipView members, Member peer)
     {
         HostPaths paths = new(view);
+
         // A host's claim says that it is behind NAT a moment before its record does.
-        bool needsLink = peer.IsOutboundOnly || members.Members.GetValueOrDefault(members.Self)?.IsOutboundOnly == true;
-        return needsLink && paths.LinkBetween(view.Self, peer.Id) is null ? null
-            : HasRecords(view, peer.Id) ? (paths.To(peer.Id) as VxlanRoute.Plain)?.Vtep
-            : needsLink ? null : peer.Address.Address;
+        bool isSelfOutboundOnly = members.Members.GetValueOrDefault(members.Self)?.IsOutboundOnly == true;
+        bool needsLink = peer.IsOutboundOnly || isSelfOutboundOnly;
+        if (needsLink && paths.LinkBetween(view.Self, peer.Id) is null)
+        {
+            return null;
+        }
+
+        if (HasRecords(view, peer.Id))
+        {
+            return (paths.To(peer.Id) as VxlanRoute.Plain)?.Vtep;
+        }
+
+        return needsLink ? null : peer.Address.Address;
     }
 
     /// <summary>The path to another member. Without the transport's answer, it has only what the replica says.</summary>
@@ -34,19 +45,37 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
     {
         if (Status?.Peers.GetValueOrDefault(peer.Id) is not { } path)
         {
-            return HasRecords(view, peer.Id) && new HostPaths(view).To(peer.Id) is VxlanRoute.None none ? new(PathSummary.None, Tunnelled: false, "", null, none.Reason)
-                : PlainAddress(view, members, peer) is null ? new("", Tunnelled: true, "", null, "")
-                : new("", Tunnelled: false, "", Milliseconds(GossipTo(peer)), "");
+            return FromReplica(view, members, peer);
         }
 
-        string relay = path.Relay is { } id ? view.Nodes.GetValueOrDefault(id)?.Name ?? id.ToShortString() : "";
-        TimeSpan? roundTrip = path.Kind == PathKind.None ? null : path.IsTunnelled ? path.RoundTrip : GossipTo(peer);
+        string relay = path.Relay is { } id ? NameOf(view, id) : "";
+        TimeSpan? roundTrip = path switch
+        {
+            { Kind: PathKind.None } => null,
+            { IsTunnelled: true } => path.RoundTrip,
+            _ => GossipTo(peer),
+        };
         return new(path.Kind.ToString().ToLowerInvariant(), path.IsTunnelled, relay, Milliseconds(roundTrip), path.Error);
     }
 
     internal static bool HasRecords(MeshView view, NodeId peer) => view.Nodes.ContainsKey(view.Self) && view.Nodes.ContainsKey(peer);
 
     private static double? Milliseconds(TimeSpan? time) => time is { } known ? Math.Round(known.TotalMilliseconds, 3) : null;
+
+    private static string NameOf(MeshView view, NodeId id) =>
+        view.Nodes.GetValueOrDefault(id)?.Name ?? id.ToShortString();
+
+    private PathSummary FromReplica(MeshView view, MembershipView members, Member peer)
+    {
+        if (HasRecords(view, peer.Id) && new HostPaths(view).To(peer.Id) is VxlanRoute.None none)
+        {
+            return new(PathSummary.None, Tunnelled: false, "", null, none.Reason);
+        }
+
+        bool isTunnelled = PlainAddress(view, members, peer) is null;
+        TimeSpan? roundTrip = isTunnelled ? null : GossipTo(peer);
+        return new("", isTunnelled, "", Milliseconds(roundTrip), "");
+    }
 
     /// <summary>The last round trip of a host that has stopped answering says nothing about the present.</summary>
     private TimeSpan? GossipTo(Member peer) => peer.Status == MemberStatus.Alive && Gossip is not null && Gossip.Members.TryGetValue(peer.Id, out TimeSpan time) ? time : null;

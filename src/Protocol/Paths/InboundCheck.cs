@@ -1,63 +1,53 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// Decides whether other hosts can send to this one unasked. It is behind NAT if an open member sees its packets come from an address that it does not have, and behind a
-/// firewall if, at its join, the contact cannot connect back. It is open again once no member sees a foreign address and one has connected back. All open hosts advertise one
-/// address family, so that they can reach each other: a host of the other family counts as behind a firewall.
+/// Decides whether other hosts can send to this one unasked. <see cref="AddressSightings"/> show NAT, and a
+/// <see cref="JoinCheck"/> shows a firewall. The host is open again once no member sees a foreign address and one has
+/// connected back. All open hosts advertise one address family, so that they can reach each other: a host of the other
+/// family counts as behind a firewall.
 /// </summary>
 internal sealed class InboundCheck(LinkContext context)
 {
-    /// <summary>Answers to requests to connect back, before a missing connection counts: a contact that is merely slow sends neither.</summary>
-    private const int AnswersMin = 4;
+    private static readonly TimeSpan s_dialBackInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_probeInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longer than a daemon needs to learn of a new address of its own, which looks foreign until then.</summary>
-    private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(4);
-
-    /// <summary>A contact of an earlier version never answers.</summary>
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>Allows one retransmitted SYN.</summary>
-    private static readonly TimeSpan DialBackTimeout = TimeSpan.FromSeconds(1.9);
-    private static readonly TimeSpan DialBackInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>How long after its last join request, or its last answer, a host is still asked.</summary>
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(3);
-
-    private readonly SortedDictionary<NodeId, Sighting> _sightings = [];
-    private Join? _join;
+    private readonly AddressSightings _sightings = new(context);
+    private JoinCheck? _join;
     private TimeSpan _nextDialBack;
     private TimeSpan _nextProbe;
 
-    public IPAddress? PublicAddress => context.IsOpen ? null : Foreign.MaxBy(sighting => sighting.Last)?.Seen;
+    public IPAddress? PublicAddress => context.IsOpen ? null : _sightings.LatestForeign;
 
-    public TimeSpan? NextDue =>
-        _join is { IsDecided: false, Peer: null } join && join.Deadline < _nextProbe ? join.Deadline
-        : IsAskingContact || Unconfirmed.Any() ? _nextProbe
-        : null;
-
-    private IEnumerable<Sighting> Foreign => _sightings.Values.Where(sighting => !context.IsOwn(sighting.Seen));
-
-    private IEnumerable<Sighting> Unconfirmed => context.IsOpen ? Foreign.Where(sighting => context.Now - sighting.Last < AskTimeout) : [];
-
-    private bool IsAskingContact => _join is { } join && context.Now - join.AskedAt < 2 * AskTimeout && (!join.IsDecided || join.Peer is null || !context.IsOpen);
-
-    /// <summary>This host wants to join through an address.</summary>
-    /// <returns>False while its request must wait, because its claim would say that it is open.</returns>
-    public bool MayJoin(IPEndPoint contact)
+    public TimeSpan? NextDue
     {
-        if (_join is null || !_join.Contact.Equals(contact) || context.Now - _join.AskedAt >= AskTimeout)
+        get
         {
-            (_join, _nextProbe) = (new(contact) { Deadline = context.Now + AnswerTimeout }, context.Now);
-        }
+            if (_join?.AnswerDeadline < _nextProbe)
+            {
+                return _join.AnswerDeadline;
+            }
 
-        _join.AskedAt = context.Now;
-        return _join.IsDecided;
+            return _join is { NeedsProbes: true } || _sightings.Unconfirmed.Any() ? _nextProbe : null;
+        }
     }
 
     public bool IsDecided => _join is { IsDecided: true };
 
     public bool HasContactAnswered => _join is { Peer: not null };
+
+    /// <summary>This host wants to join through an address.</summary>
+    /// <returns>False while its request must wait, because its claim would say that it is open.</returns>
+    public bool MayJoin(IPEndPoint contact)
+    {
+        if (_join is null || !_join.IsCurrent(contact))
+        {
+            _join = new(context, contact);
+            _nextProbe = context.Now;
+        }
+
+        _join.Requested();
+        return _join.IsDecided;
+    }
 
     /// <summary>The host that has answered at the address of a join; null for any other address.</summary>
     public GossipPeer? ContactAt(IPEndPoint address) => _join?.Contact.Equals(address) == true ? _join.Peer : null;
@@ -75,44 +65,36 @@ internal sealed class InboundCheck(LinkContext context)
 
     public void Answered(NodeId from, IPEndPoint at, LinkAck ack)
     {
-        if (ack.Inbound == Inbound.Open)
+        if (ack.Inbound == Inbound.Open && _sightings.Note(from, at, ack.Seen.Address))
         {
-            Note(from, at, ack.Seen.Address);
+            context.Inbound = Inbound.Translated;
         }
 
-        if (_join is not { } join || !join.Contact.Equals(at))
+        if (_join is null || !_join.Contact.Equals(at))
         {
             return;
         }
 
-        if (join.Peer is not null)
+        if (_join.Peer is not null)
         {
-            if (!join.IsDecided && ++join.Answers >= AnswersMin && context.Now >= join.Deadline)
-            {
-                (join.IsDecided, context.Inbound) = (true, context.IsOpen ? Inbound.Filtered : context.Inbound);
-            }
-
+            _join.AnsweredAgain();
             return;
         }
 
-        join.Peer = new(from, ack.Own);
-        bool canDialBack = ack.Inbound == Inbound.Open || IsAtOtherSite(at, ack);
-        if (context.IsOwn(ack.Seen.Address) && canDialBack && context.IsOwnFamily(ack.Own))
+        _join.AnsweredFirst(from, ack);
+        if (_join.WantsDialBack)
         {
-            // Also if this first answer came late, and the request has gone out: behind a firewall, the mesh's state would never arrive.
-            (join.IsDecided, join.Deadline, _nextProbe) = (false, context.Now + DialBackTimeout, context.Now);
-            return;
+            _nextProbe = context.Now;
         }
-
-        // Any other contact that is not open is on this host's LAN, so this host is most likely behind the same NAT or firewall.
-        context.Inbound = !context.IsOwn(ack.Seen.Address) ? Inbound.Translated : ack.Inbound == Inbound.Open ? Inbound.Filtered : ack.Inbound;
-        join.IsDecided = true;
     }
 
     public void DialledBack()
     {
-        _join?.IsDecided = true;
-        context.Inbound = MayBeOpen() ? Inbound.Open : context.Inbound;
+        _join?.DialledBack();
+        if (MayBeOpen())
+        {
+            context.Inbound = Inbound.Open;
+        }
     }
 
     /// <summary>Whether the probe that is about to go to a relay should ask it to connect back.</summary>
@@ -123,7 +105,7 @@ internal sealed class InboundCheck(LinkContext context)
             return false;
         }
 
-        _nextDialBack = context.Now + DialBackInterval;
+        _nextDialBack = context.Now + s_dialBackInterval;
         return true;
     }
 
@@ -131,93 +113,39 @@ internal sealed class InboundCheck(LinkContext context)
 
     public void Advance()
     {
-        if (_join is { Peer: null } join && context.Now >= join.Deadline)
-        {
-            join.IsDecided = true;
-        }
-
+        _join?.Advance();
         if (context.Now < _nextProbe)
         {
             return;
         }
 
-        _nextProbe = context.Now + RepeatInterval;
-        if (IsAskingContact)
+        _nextProbe = context.Now + s_probeInterval;
+        if (_join is { NeedsProbes: true })
         {
-            bool wantsDialBack = _join is { IsDecided: false, Peer: not null };
-            context.Probe(peer: default, _join!.Contact, keepsOpen: !context.IsOpen, wantsDialBack);
+            context.Probe(peer: default, _join.Contact, keepsOpen: !context.IsOpen, _join.WantsDialBack);
         }
 
-        foreach (Sighting sighting in Unconfirmed)
+        foreach (AddressSightings.Sighting sighting in _sightings.Unconfirmed)
         {
             context.Probe(sighting.By, sighting.At);
         }
     }
 
     /// <summary>Forgets what hosts saw that are no longer open members.</summary>
-    public void FollowMembers()
-    {
-        foreach (NodeId gone in _sightings.Keys.Where(id => id != _join?.Peer?.Id && !IsOpenMember(id)).ToList())
-        {
-            _sightings.Remove(gone);
-        }
-    }
+    public void FollowMembers() => _sightings.KeepOnly(id => id == _join?.Peer?.Id || IsOpenMember(id));
 
-    /// <summary>
-    /// Whether a contact that is not open has called from its site, as when a lost server is replaced.
-    /// </summary>
-    private bool IsAtOtherSite(IPEndPoint at, LinkAck ack)
+    private bool IsOpenMember(NodeId id) =>
+        context.Members.GetValueOrDefault(id) is { IsOutboundOnly: false, Status: not MemberStatus.Left };
+
+    private bool MayBeOpen()
     {
-        if (LocalUnderlay.IsPrivate(at.Address) || context.Underlay.IsOnLink(at.Address))
+        IEnumerable<Member> open = context.Peers.Where(peer => !peer.IsOutboundOnly);
+        if (_sightings.LatestForeign is not null || !open.All(peer => context.IsOwnFamily(peer.Address)))
         {
             return false;
         }
 
-        // Without NAT, another site looks like another subnet behind this host's own firewall.
-        bool hasCrossedNat = ack.Inbound == Inbound.Translated && !at.Address.Equals(ack.Own.Address);
-        return hasCrossedNat || ack.LacksRelay;
-    }
-
-    private bool IsOpenMember(NodeId id) => context.Members.GetValueOrDefault(id) is { IsOutboundOnly: false, Status: not MemberStatus.Left };
-
-    /// <summary>The one member that sees a foreign address may be down, so every open member must have answered since this start.</summary>
-    private bool MayBeOpen() =>
-        !Foreign.Any() && context.Peers.All(peer => peer.IsOutboundOnly || context.IsOwnFamily(peer.Address))
-        && (context.Inbound == Inbound.Filtered || context.Peers.All(peer => peer.IsOutboundOnly || _sightings.ContainsKey(peer.Id)));
-
-    private void Note(NodeId by, IPEndPoint at, IPAddress seen)
-    {
-        bool isForeign = !context.IsOwn(seen);
-        Sighting? former = _sightings.GetValueOrDefault(by);
-        bool wasForeign = former is not null && !context.IsOwn(former.Seen);
-        if (wasForeign && !isForeign && !at.Equals(former!.At) && context.Now - former.Last < 2 * DialBackInterval)
-        {
-            // It has answered at another of its addresses, which says nothing about the path that crosses the NAT.
-            return;
-        }
-
-        TimeSpan since = wasForeign && isForeign && context.Now - former!.Last < AskTimeout ? former.Since : context.Now;
-        _sightings[by] = new(by, at, seen, since, context.Now);
-        if (isForeign && context.Now - since >= Confirmation)
-        {
-            context.Inbound = Inbound.Translated;
-        }
-    }
-
-    /// <param name="At">The address at which that member was probed.</param>
-    /// <param name="Since">From when on it has seen a foreign address without a break.</param>
-    private sealed record Sighting(NodeId By, IPEndPoint At, IPAddress Seen, TimeSpan Since, TimeSpan Last);
-
-    private sealed record Join(IPEndPoint Contact)
-    {
-        public TimeSpan AskedAt { get; set; }
-
-        public TimeSpan Deadline { get; set; }
-
-        public GossipPeer? Peer { get; set; }
-
-        public int Answers { get; set; }
-
-        public bool IsDecided { get; set; }
+        // The one member that sees a foreign address may be down, so all must have answered since this start.
+        return context.Inbound == Inbound.Filtered || open.All(peer => _sightings.Has(peer.Id));
     }
 }
