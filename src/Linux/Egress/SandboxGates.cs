@@ -1,3 +1,4 @@
+using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
@@ -46,6 +47,11 @@ internal sealed class SandboxGates(NetworkNamespace host, Func<string, NetworkNa
         foreach (SandboxLinks sandbox in plan.Gated)
         {
             bool isFiltered = sandbox.Links.All(hasRules);
+            if (!_written.ContainsKey(sandbox.Path) && sandbox.Links.Any(link => link.HasNeighbours))
+            {
+                result.Try(KernelObject.Entry, "UDP flows", () => EndUnfilteredFlows(sandbox.Path));
+            }
+
             Write(sandbox.Path, isFiltered ? sandbox.Passable : [], comparesAll && isFiltered, result);
         }
 
@@ -62,6 +68,27 @@ internal sealed class SandboxGates(NetworkNamespace host, Func<string, NetworkNa
     {
         Array.ForEach([.. _written.Keys], path => Write(path, passable: null, compares: false, result));
         _written.Clear();
+    }
+
+    /// <summary>
+    /// A container without the table has run without its list, as after a start while the daemon was down. In a UDP
+    /// flow that it began then, its replies from a published port would be refused as its own traffic.
+    /// </summary>
+    private void EndUnfilteredFlows(string path)
+    {
+        using NetworkNamespace? sandbox = open(path);
+        if (sandbox is null || NftablesTable.Exists(Table, sandbox))
+        {
+            return;
+        }
+
+        using RoutingNetlink inside = RoutingNetlink.Open(sandbox);
+        using ConntrackOperations conntrack = ConntrackOperations.Open(host);
+        HashSet<IPAddress> own = [.. inside.Addresses.List().Select(one => one.Address)];
+        own.RemoveWhere(IPAddress.IsLoopback);
+        IEnumerable<ConntrackEntry> flows =
+            conntrack.List((protocol, _) => protocol == (byte)ProtocolType.Udp, AddressFamily.Unspecified);
+        conntrack.Delete(flows.Where(flow => own.Contains(flow.Source)));
     }
 
     /// <summary>Only a comparison closes an interface again: two readings of one namespace can differ in age.</summary>
