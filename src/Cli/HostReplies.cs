@@ -18,7 +18,7 @@ internal static class HostReplies
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(1);
 
     public static Option<string> Timeout(string defaultValue, string description) =>
-        new("--timeout", "--patience") { Description = description, DefaultValueFactory = _ => defaultValue };
+        new("--timeout") { Description = description, DefaultValueFactory = _ => defaultValue };
 
     /// <exception cref="CliException">The text is not a valid timeout.</exception>
     public static TimeSpan ReadTimeout(string text)
@@ -50,7 +50,7 @@ internal static class HostReplies
         where T : class
     {
         NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
-        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{route}?patience={timeout.TotalMilliseconds:0}ms");
+        string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{route}?timeout={timeout.TotalMilliseconds:0}ms");
         long began = Stopwatch.GetTimestamp();
         using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, path) { Content = body };
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

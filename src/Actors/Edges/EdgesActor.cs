@@ -29,7 +29,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         Receive<PortProbed>(OnPortProbed);
         Receive<TestEdges>(_ =>
         {
-            Array.ForEach([.. Sessions.Where(CanProbe)], session => session.Ports.RequestTest());
+            Array.ForEach([.. Sessions.Where(session => session.IsForwarding)], session => session.Ports.RequestTest());
             OnGetStatus(new());
         });
         Receive<Tick>(_ => OnTick());
@@ -219,9 +219,6 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         }
     }
 
-    private bool CanProbe(Session session) =>
-        session.IsForwarding && EdgeMembers.AllKnowProbes(session.Tunnel.Edge, View!);
-
     private void ReadArrivals(Session session)
     {
         EdgeArrivals arrivals = _kernel.TakeArrivals(session.Tunnel.Edge);
@@ -248,7 +245,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         }
 
         Announce(attribute, session.Ports.Summary);
-        foreach (ushort port in session.Ports.Tick(isAutomatic: _probesPorts && CanProbe(session)))
+        foreach (ushort port in session.Ports.Tick(isAutomatic: _probesPorts && session.IsForwarding))
         {
             Await(
                 _kernel.ProbeAsync(new(session.Server!, port)),

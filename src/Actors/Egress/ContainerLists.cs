@@ -39,13 +39,6 @@ public static class ContainerLists
         };
     }
 
-    public static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
-        from host in view.Nodes.Values
-        where host.Revision < ProtocolRevision.PairKeys
-        from network in view.Networks.Values
-        where !network.Closing && NetworkPolicy.EgressListOf(network.Record) is not null
-        select EgressProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
-
     public static IEnumerable<Problem> ProblemsOf(EgressContainer container, ExitHosts exits)
     {
         string name = container.Name;

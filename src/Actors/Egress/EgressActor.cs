@@ -108,7 +108,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     {
         MeshView view = View!;
         _containers = [];
-        _problems = [.. ContainerLists.OutdatedHosts(view)];
+        _problems = [];
         if (!IsNeeded)
         {
             return null;

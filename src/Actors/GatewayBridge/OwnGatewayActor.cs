@@ -69,10 +69,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Self.Tell(Pass.Resync);
     }
 
-    protected override bool IsAffected(MeshView former, MeshView view) =>
-        !OutdatedHosts(former).SequenceEqual(OutdatedHosts(view));
-
-    protected override IEnumerable<Problem> Problems() => View is { } view ? OutdatedHosts(view) : [];
+    protected override bool IsAffected(MeshView former, MeshView view) => false;
 
     protected override GatewayPlan? Desire()
     {
@@ -108,13 +105,6 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
         Context.Parent.Tell(Status);
     }
-
-    private static IEnumerable<Problem> OutdatedHosts(MeshView view) =>
-        from host in view.Nodes.Values
-        where host.Revision < ProtocolRevision.SingleInterface
-        from network in view.Networks.Values
-        where network.Record.HasNatGateway && !network.Closing
-        select GatewayProblems.OldHost.Raise($"{host.Name} {network.Record.Name}", (host.Name, network.Record.Name));
 
     private static object ReplyTo(string? refusal, object success) =>
         refusal is null ? success : new Refused(refusal, RefusalCode.StepFailed);

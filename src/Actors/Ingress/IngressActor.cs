@@ -157,7 +157,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         : null);
 
     protected override IEnumerable<Problem> Problems() => _services
-        .SelectMany(service => Diagnosis.ProblemsOf(service, isExcluded: ExclusionOf(service) is not null))
+        .SelectMany(Diagnosis.ProblemsOf)
         .Distinct()
         .Concat(_refusals.Count == 0 ? [] : [IngressProblems.ConnectionLimit.Raise(
             "", (limit: _refusals.Limit.ToString(CultureInfo.InvariantCulture), count: _refusals.Count.ToString(CultureInfo.InvariantCulture)))])

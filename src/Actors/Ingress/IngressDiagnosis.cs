@@ -9,8 +9,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
         faults.FirstOrDefault(fault => fault is { Object: KernelObject.Rules, Key: not IIngressKernel.Ipv6Rules })
             ?.Message;
 
-    /// <param name="isExcluded">A label or a setting keeps the port closed on this host.</param>
-    public IEnumerable<Problem> ProblemsOf(IngressService service, bool isExcluded)
+    public IEnumerable<Problem> ProblemsOf(IngressService service)
     {
         string port = service.Place;
         foreach (Problem problem in service.Members.SelectMany(member => ProblemsOf(member, port)))
@@ -24,11 +23,6 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
             {
                 yield return IngressProblems.UnknownHost.Raise($"{port} {name}", (port, service.Name, name));
             }
-        }
-
-        if (!isExcluded && IngressRoute.NetworkToExpose(service, view) is { } network)
-        {
-            yield return IngressProblems.AcrossNat.Raise(port, (port, service.Name, network.Record.Name));
         }
 
         foreach (IngressMember member in service.Members.Where(member => member.Host == view.Self))
@@ -78,7 +72,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
             Findings =
             [
                 .. from member in used
-                   let found = FindingOf(member) ?? DoubtOfVersion(member)
+                   let found = FindingOf(member)
                    where found is not null
                    select (member, found),
             ],
@@ -104,14 +98,6 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
     public IngressFinding? ReportOn(IngressMember member) => RulesError is null
         ? FindingOf(member)
         : new(member.Port.Ports, member.Container.Id, IngressVerdict.Broken, "is on a host that lacks its rules");
-
-    private IngressFinding? DoubtOfVersion(IngressMember member)
-    {
-        const string Reason = "is on a host with a version before 0.6.0, where another container may answer";
-        return view.Nodes.GetValueOrDefault(member.Host)?.Revision < ProtocolRevision.PortOwners
-            ? new(member.Port.Ports, member.Container.Id, IngressVerdict.Unverified, Reason)
-            : null;
-    }
 
     private IngressFinding? FindingOf(IngressMember member)
     {

@@ -57,17 +57,6 @@ public static class IngressProblems
             + "work without it, except UDP ports past a VPN in the container.",
     };
 
-    public static readonly ProblemType<(string port, string service, string network)> AcrossNat = new(
-        "ingress-across-nat",
-        Severity.Notice,
-        "port {port} is not forwarded to the service {service} on this host, because all its containers are across NAT or a firewall: to reach them, run "
-            + "'meshnet network expose {network}' here",
-        Remedy.Inspect("meshnet ingress ls"))
-    {
-        MessageHasAdvice = true,
-        Help = "Those containers are on hosts of 0.2.0. Update them, or expose the network, and the daemon proxies the connections.",
-    };
-
     public static readonly ProblemType<string> Ipv6Proxied = new(
         "ingress-ipv6-proxied", Severity.Notice, "ingress on this host hides the addresses of IPv6 clients, because {reason}", Remedy.Inspect("meshnet ingress ls"))
     {

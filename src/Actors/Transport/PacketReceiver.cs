@@ -58,7 +58,6 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
             return;
         }
 
-        session.Nonces.Heard(opened, Now);
         if (opened.Plain is { IsEmpty: false, Span: var plain } && !session.Keys.Accepts(key, (WireType)plain[0]))
         {
             SendNewKey(arrival, opened, key);
@@ -86,7 +85,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         else if (session.KeyNews is { } news && news.For(opened.Sender) is { } wrapped && _keyNews.TryTake(Now))
         {
             // No TCP connection reaches a host behind NAT, and no envelope is accepted under a retired key, so it gets only what fits a datagram.
-            int bytes = PacketSealer.SealedLength(MessageCodec.Encode(news).Length, isSynthetic: true);
+            int bytes = PacketSealer.SealedLength(MessageCodec.Encode(news).Length);
             bool isTooLong = bytes > session.Settings.DatagramBytesMax;
             KeyNews answer = isTooLong && session.Addresses.IsOutboundOnly(opened.Sender) ? news with { WrappedKeys = [wrapped] } : news;
             sender.Send(session.Addresses.Source(opened.Sender, arrival.Kind, arrival.Source), answer, session.Keys.SealerOf(key.Id)!);
@@ -100,7 +99,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     /// <summary>Sends the notice to the member's known address, not the packet's source, because anyone can replay a packet.</summary>
     private void SendReplayNotice(Arrival arrival, OpenedPacket opened, HeldKey key)
     {
-        if (opened is { Dropped: DropReason.Replayed, Highest: >= PacketHeader.FirstCounter } && !key.IsRetired
+        if (opened is { Dropped: DropReason.Replayed } && !key.IsRetired
             && session.Addresses.TryFind(opened.Sender, out IPEndPoint address) && _replayNotices.TryTake(Now))
         {
             ReplayNotice notice = new(opened.StartNonce, arrival.Kind == PacketKind.Stream, opened.Highest);

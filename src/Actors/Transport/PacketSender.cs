@@ -42,8 +42,6 @@ internal sealed class PacketSender
 
     private TimeSpan Now => _clock.MonotonicClock;
 
-    private bool IsSynthetic => _session.Nonces.IsSynthetic(Now);
-
     /// <summary>Sends to a peer on its current path.</summary>
     public void Send(GossipPeer to, IWireMessage message, PacketSealer sealer)
     {
@@ -92,11 +90,10 @@ internal sealed class PacketSender
     {
         const int Ipv4AndUdp = 28;
         const int Ipv6AndUdp = 48;
-        bool isSynthetic = IsSynthetic;
         int headers = send.To.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? Ipv6AndUdp : Ipv4AndUdp;
-        byte[] plain = new byte[send.PacketBytes - headers - PacketSealer.SealedLength(0, isSynthetic)];
+        byte[] plain = new byte[send.PacketBytes - headers - PacketSealer.SealedLength(0)];
         MessageCodec.Encode(send.Message).CopyTo(plain, 0);
-        byte[] packet = Sealer.Seal(PacketKind.Datagram, plain, isSynthetic);
+        byte[] packet = Sealer.Seal(PacketKind.Datagram, plain);
         _session.Counters.Sent(send.Message.Type, PacketKind.Datagram, packet.Length);
         _network.SendUnfragmented(send.To, packet);
     }
@@ -127,8 +124,7 @@ internal sealed class PacketSender
     private byte[]? Seal(IWireMessage message, PacketSealer sealer, int datagramBytesMax, out PacketKind kind)
     {
         Encode(message);
-        bool isSynthetic = IsSynthetic;
-        int length = PacketSealer.SealedLength(_writer.Length, isSynthetic);
+        int length = PacketSealer.SealedLength(_writer.Length);
         kind = !message.NeedsStream && length <= datagramBytesMax ? PacketKind.Datagram : PacketKind.Stream;
         if (length > IPacketNetwork.StreamBytesMax)
         {
@@ -137,7 +133,7 @@ internal sealed class PacketSender
             return null;
         }
 
-        return sealer.Seal(kind, _writer.Written, isSynthetic);
+        return sealer.Seal(kind, _writer.Written);
     }
 
     /// <summary>Caches the last encoding, because a change is pushed to every peer in turn.</summary>

@@ -136,7 +136,7 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
 
     private void Follow(MeshView view)
     {
-        _session.Nonces.Follow(_session.Mesh = view);
+        _session.Mesh = view;
         _receiver.HasPathNews |= _sender.Prober.Follow(Now, view);
     }
 

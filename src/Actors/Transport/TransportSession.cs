@@ -36,8 +36,6 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     /// <summary>Null before the first <see cref="ExecuteTests"/>.</summary>
     internal IActorRef? TestExecutor { get; set; }
 
-    internal NonceChoice Nonces { get; } = new();
-
     internal PeerAddresses Addresses { get; } = new(settings.Port);
 
     internal TransportCounters Counters { get; } = new();

@@ -122,7 +122,7 @@ public static class EdgeCommands
         if (!file.MissingHosts.IsEmpty)
         {
             error.WriteLine($"The file lacks {Printable.List(file.MissingHosts)}. It takes up to {EdgeRecord.HostsMax} "
-                + "reachable hosts of 0.5.0 or later, and 'meshnet status' says when to renew it.");
+                + "reachable hosts, and 'meshnet status' says when to renew it.");
         }
     }
 

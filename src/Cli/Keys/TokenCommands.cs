@@ -11,7 +11,7 @@ internal static class TokenCommands
 {
     public static Command Create(CliContext context)
     {
-        Option<bool> legacy = new("--legacy") { Description = "For a host of version 0.2.0: print a token that is the mesh's key, and ends at the next removal" };
+        Option<bool> legacy = new("--legacy") { Description = "Print a token that is the mesh's key, and ends at the next removal" };
         Command command = new("token", "Print the command that adds another host")
         {
             context.Json,

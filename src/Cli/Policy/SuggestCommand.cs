@@ -40,7 +40,7 @@ public static class SuggestCommand
             if (!report.SilentHosts.IsEmpty)
             {
                 throw new CliException($"the records of {Printable.List(report.SilentHosts)} are missing, so these "
-                    + "labels may allow too little: each host must be up, with MeshNet 0.5.0 or later");
+                    + "labels may allow too little: each host must be up");
             }
 
             if (services.Length == 0)

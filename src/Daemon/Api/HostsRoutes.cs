@@ -17,7 +17,6 @@ namespace MeshNet.Daemon.Api;
 public static class HostsRoutes
 {
     private const string Timeout = "timeout";
-    private const string FormerTimeout = "patience";
 
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
@@ -29,12 +28,11 @@ public static class HostsRoutes
         RequestDelegate one = context => AskAsync(context, hosts);
         RouteParameter path = new("path", "What follows `/meshnet/` in the route to ask, such as `status`", "status");
         RouteParameter timeout = new(Timeout, "How long to wait for a host: `5s` by default, up to `60s`", "2s");
-        RouteParameter former = timeout with { Name = FormerTimeout, Description = $"The former name of `{Timeout}`" };
         routes.MapMethods("/meshnet/all/{**path}", Methods, all).Returns<HostLine>("application/x-ndjson")
-            .Describe("Asks every host, this one included", path, timeout, former)
+            .Describe("Asks every host, this one included", path, timeout)
             .WithDescription("One object a line, in the order in which the hosts answer.");
         routes.MapMethods("/meshnet/hosts/{host}/{**path}", Methods, one).Returns<JsonElement>()
-            .Describe("Asks one host", new("host", "Its name, or its id or the beginning of it", "docker-node1"), path, timeout, former);
+            .Describe("Asks one host", new("host", "Its name, or its id or the beginning of it", "docker-node1"), path, timeout);
     }
 
     private static async Task AskAllAsync(HttpContext context, IMeshHosts hosts)
@@ -63,12 +61,12 @@ public static class HostsRoutes
     private static async Task<(HostQuestion Question, TimeSpan Timeout)> ReadAsync(HttpContext context)
     {
         HttpRequest request = context.Request;
-        QueryBuilder query = new(request.Query.Where(pair => pair.Key is not (Timeout or FormerTimeout)));
+        QueryBuilder query = new(request.Query.Where(pair => pair.Key != Timeout));
         using MemoryStream body = new();
         await request.Body.CopyToAsync(body, context.RequestAborted).ConfigureAwait(false);
         string path = new PathString($"/meshnet/{context.GetRouteValue("path")}").ToUriComponent();
         HostQuestion question = new(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()) { RequestId = context.TraceIdentifier };
-        return (question, ReadTimeout((string?)request.Query[Timeout] ?? request.Query[FormerTimeout]));
+        return (question, ReadTimeout(request.Query[Timeout]));
     }
 
     private static TimeSpan ReadTimeout(string? text)

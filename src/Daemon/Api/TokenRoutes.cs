@@ -17,7 +17,7 @@ internal static class TokenRoutes
         Get(routes, "/meshnet/token", ModelJson.Default.Answer, async context => new Answer(await control.JoinLineAsync(context.RequestAborted).ConfigureAwait(false)))
             .Describe("Returns the command that adds another host; it contains this host's token");
         Get(routes, "/meshnet/token/legacy", ModelJson.Default.Answer, async context => new Answer(await tokens.LegacyLineAsync(context.RequestAborted).ConfigureAwait(false)))
-            .Describe("Returns the command that adds a host of version 0.2.0; it contains the mesh's key");
+            .Describe("Returns a join command that contains the mesh's key");
         Post(routes, "/meshnet/token/upgrade", tokens.UpgradeAsync).Describe("Switches the mesh to tokens that only admit");
         Post(routes, "/meshnet/secret/replace", tokens.ReplaceSecretAsync).Describe("Makes this host's secret file the mesh's bootstrap secret");
         Post(routes, "/meshnet/secret/accept", tokens.AcceptSecretAsync).Describe("Accepts that removed hosts had the bootstrap secret");

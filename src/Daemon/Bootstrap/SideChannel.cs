@@ -30,7 +30,7 @@ internal sealed class SideChannel : IDisposable
     {
         lock (_gate)
         {
-            return _sealer.Seal(PacketKind.Datagram, plain, isSynthetic: true);
+            return _sealer.Seal(PacketKind.Datagram, plain);
         }
     }
 

@@ -6,7 +6,7 @@ namespace MeshNet.Daemon.Control;
 /// <exception cref="ControlException">Thrown by any method, with a message for the user.</exception>
 public interface IMeshTokens
 {
-    /// <summary>Returns the join command with the mesh's key, which is the only token that version 0.2.0 can join with.</summary>
+    /// <summary>Returns the join command with the mesh's key.</summary>
     Task<string> LegacyLineAsync(CancellationToken cancellation);
 
     /// <summary>The valid tokens that only admit, whichever host printed them.</summary>

@@ -66,7 +66,6 @@ internal sealed class HealthCheck(DaemonContext context)
     private IEnumerable<Problem> OfView(MeshView view) =>
     [
         .. view.Conflicts,
-        .. Encryption.Problems(view),
         .. PrivacyProblems.Of(view),
         .. StoredOptions.Notices(view.Networks.Values),
         .. from network in view.Networks.Values

@@ -125,7 +125,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
             {
                 SocketError tcp = await context.Adapters.Diagnostics.ConnectAsync(contacts[0], interrupted).ConfigureAwait(false);
                 string doubt = tcp != SocketError.Success ? ""
-                    : ". If UDP is open, that host runs a version before 0.3.0, or the token is outdated or of another mesh: run 'meshnet token' there for the current one";
+                    : ". If UDP is open, the token is outdated or of another mesh: run 'meshnet token' there for the current one";
                 throw ControlException.Conflict($"{silent.Message}. {JoinFailure.Explain(contacts[0], own, tcp)}{doubt}", RefusalCode.JoinFailed);
             }
         }

@@ -23,19 +23,11 @@ internal sealed class PathEncryptor(MeshPresence presence)
     public async Task<string> EncryptAsync(CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        PathPrivacy privacy = new HostPaths(view).Privacy;
-        string[] earlier =
-        [
-            .. from host in view.Nodes
-               where !privacy.Follows(host.Key) && view.Nodes.Keys.Any(peer => peer != host.Key && privacy.IsExposed(host.Key, peer))
-               select host.Value.Name,
-        ];
-        string rest = earlier.Length == 0 ? "" : $"; those of {Printable.List([.. earlier])} stay in clear until MeshNet is updated there";
-        if (privacy.Stage >= EncryptionStage.Required)
+        if (new HostPaths(view).Privacy.Stage >= EncryptionStage.Required)
         {
             string[] waiting = await TestAsync(cancellation).ConfigureAwait(false);
             return waiting.Length == 0
-                ? $"this mesh already encrypts the paths between public addresses{rest}"
+                ? "this mesh already encrypts the paths between public addresses"
                 : throw StillInClear(waiting);
         }
 
@@ -51,7 +43,7 @@ internal sealed class PathEncryptor(MeshPresence presence)
             await presence.AskAsync<Acknowledged>(new DescribeEncryption(outcome), CancellationToken.None).ConfigureAwait(false);
         }
 
-        return $"the paths between public addresses now use WireGuard{rest}";
+        return "the paths between public addresses now use WireGuard";
     }
 
     /// <summary>Lines that follow a successful join. It waits for the tunnels that replace a plain path, because nothing else has tested their port.</summary>

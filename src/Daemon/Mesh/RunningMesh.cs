@@ -239,7 +239,7 @@ public sealed class RunningMesh : IAsyncDisposable
                 MembersMax = settings.Membership.MembersMax,
             }),
             settings.Membership,
-            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster), FoundsWithLockout = true },
+            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
             settings.Driver,
             settings.GatewayBridge.Bridges,
             new DockerOptions { LabelPrefixes = settings.DockerApi.LabelPrefixes },

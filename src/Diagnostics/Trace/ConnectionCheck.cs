@@ -68,7 +68,7 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
 
         string why = attempt switch
         {
-            null => $"{from.Node} does not respond, or runs a version before 0.4.0 ({silence})",
+            null => $"{from.Node} does not respond ({silence})",
             _ when port.EndsWith("tcp", StringComparison.Ordinal) => $"MeshNet cannot connect there from {from.Name}",
             _ => "only TCP can be tested without sending data to the server",
         };

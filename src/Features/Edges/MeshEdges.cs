@@ -149,7 +149,7 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
     };
 
     private static bool HasAllKeys(MeshView view) => view.Edges.IsEmpty
-        || view.Nodes.All(host => !EdgeMembers.KnowsEdges(host.Value) || EdgeMembers.KeyOf(host.Key, view) is not null);
+        || view.Nodes.All(host => EdgeMembers.KeyOf(host.Key, view) is not null);
 
     private async Task<EdgeFile> WriteFileAsync(string name, WireGuardSecret? key, CancellationToken cancellation)
     {

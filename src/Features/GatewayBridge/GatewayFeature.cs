@@ -20,7 +20,7 @@ public static class GatewayFeature
         new ProblemFeature("Egress",
         [
             GatewayProblems.Misconfigured, GatewayProblems.ConnectFailed, GatewayProblems.ContainerUnknown, GatewayProblems.ForwardingOff,
-            GatewayProblems.OldHost, GatewayProblems.PortMissesServer, GatewayProblems.Ipv6Confined,
+            GatewayProblems.PortMissesServer, GatewayProblems.Ipv6Confined,
             GatewayProblems.RandomPortUnlisted, GatewayProblems.TraefikPortUnlisted,
         ]),
         new ProblemFeature("Firewall",

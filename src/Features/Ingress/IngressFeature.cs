@@ -14,7 +14,7 @@ public static class IngressFeature
         new ProblemFeature(
             "Ingress",
             [
-                IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit, IngressProblems.AcrossNat,
+                IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit,
                 IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
                 IngressProblems.NotServed,
                 IngressProblems.EdgesDiffer, IngressProblems.Crashing,

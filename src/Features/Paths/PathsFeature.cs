@@ -13,8 +13,8 @@ public static class PathsFeature
     public static readonly Feature Paths = new(
         Open,
         new ProblemFeature("Dropped packets", [DataPathProblems.VxlanBlocked, DataPathProblems.DirectBlocked, DataPathProblems.Spoofing]),
-        new ProblemFeature("Paths in clear", [PrivacyProblems.PathInClear, PrivacyProblems.EarlierVersion, PrivacyProblems.RelayReads]),
-        new ProblemFeature("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath, PathProblems.EarlierVersion]))
+        new ProblemFeature("Paths in clear", [PrivacyProblems.PathInClear]),
+        new ProblemFeature("Hosts behind NAT", [MemberProblems.NoOpenHost, PathProblems.NoPath]))
     {
         Status = (report, answers) => report with { NarrowPaths = answers.View is { } view ? [.. NarrowPaths(view)] : [] },
         Kernel = TunnelObjects.Declare,

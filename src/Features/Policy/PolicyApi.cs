@@ -78,8 +78,6 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
     private async Task<ConnectionReport> ConnectionsAsync(CancellationToken cancellation)
     {
         MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-
-        // A host of 0.4.0 has rules but no such route, and is then named as silent.
         (string Host, ContainerAccess[]? Rows)[] hosts =
             await AskAsync(HostsIn(view), "/meshnet/connections", ModelJson.Default.ContainerAccessArray, cancellation)
                 .ConfigureAwait(false);

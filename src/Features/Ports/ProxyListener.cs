@@ -10,7 +10,7 @@ namespace MeshNet.Features.Ports;
 
 /// <summary>
 /// Binds a service's port on this host, so that no other program takes it, and proxies the connections that DNAT does not handle: from 127.0.0.1, from local
-/// containers, over IPv6 without <see cref="IngressRoute.Ipv6Targets"/>, and to hosts of 0.2.0 that are tunnelled or have an IPv6 underlay.
+/// containers, over IPv6 without <see cref="IngressRoute.Ipv6Targets"/>, and to a host's own port on an IPv6 underlay.
 /// These connections close when the daemon stops.
 /// </summary>
 internal sealed class ProxyListener : IDisposable

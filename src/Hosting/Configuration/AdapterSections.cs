@@ -26,8 +26,8 @@ internal static class AdapterSections
             MissingLinkDelay = section.Duration("missing-link-delay", TimeSpan.Zero, Minute),
             RetryDelayMin = retryMin,
             RetryDelayMax = retryMax,
-            NetworkTimeout = section.Duration(section.Renamed("network-timeout", "network-patience"), TimeSpan.Zero, Minute),
-            StartTimeout = section.Duration(section.Renamed("start-timeout", "start-patience"), TimeSpan.Zero, Minute),
+            NetworkTimeout = section.Duration("network-timeout", TimeSpan.Zero, Minute),
+            StartTimeout = section.Duration("start-timeout", TimeSpan.Zero, Minute),
             IsPolicyDryRun = section.Choice("policy", ("enforce", false), ("dry-run", true)),
             HasFastPath = section.Choice("fast-path", ("auto", true), ("off", false)),
         };

@@ -43,9 +43,6 @@ internal sealed class SettingsReader
         return Text(key);
     }
 
-    /// <summary>The key to read of a setting that has two names: the former one only if the user has set no other.</summary>
-    public string Renamed(string key, string former) => (IsDefault(key), IsDefault(former)) is (true, false) ? former : key;
-
     /// <summary>The user has not set it.</summary>
     public bool IsDefault(string key) => SettingsLoader.IsDefault(_config.GetValue(Path(key))!);
 

@@ -10,7 +10,7 @@ public sealed class SocketHandover : IDisposable
 {
     private const string Prefix = "dns-";
 
-    /// <summary>It has the prefix because a daemon of version 0.2.0 then closes it after a downgrade, which frees its path.</summary>
+    /// <summary>The name under which a daemon of 0.6.0 hands the listener over too.</summary>
     private const string ListenerName = Prefix + "docker-api";
 
     /// <summary>Sockets still unclaimed after this long belong to containers that have stopped.</summary>

@@ -51,7 +51,7 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
         return edited.Length == 0 ? null : $"{verb} {string.Join(" and ", edited)} chain {chain}";
     }
 
-    /// <returns>True if something was missing. Moving the jump is no repair: it follows each start of Docker, and an upgrade.</returns>
+    /// <returns>True if something was missing. Moving the jump is no repair: it follows each start of Docker.</returns>
     private bool Ensure(IptablesCommand iptables, IReadOnlyCollection<string> rules)
     {
         string[] forward = iptables.Rules(Filter, ForwardChain) ?? [];
@@ -61,21 +61,17 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
         // After a flush FORWARD no longer jumps to DOCKER-USER. That jump is Docker's to restore, but the operator's rules must see our traffic meanwhile.
         string[] wanted = user is null || forward.Contains(ToUserChain) ? [.. rules] : [.. rules.SelectMany(AfterUserChain)];
         List<string> commands = present?.SequenceEqual(wanted) == true ? [] : [$":{chain} - [0:0]", .. wanted.Select(rule => $"-A {chain} {rule}")];
-
-        // Earlier versions jumped from DOCKER-USER. One transaction moves the jump, so no packet is lost.
-        string[] former = [.. (user ?? []).Where(rule => rule == Jump)];
-        commands.AddRange(former.Select(rule => $"-D {UserChain} {rule}"));
         commands.AddRange(IptablesCommand.Place(ForwardChain, forward, Jump, PlaceAmong([.. forward.Where(rule => rule != Jump)])));
         iptables.Commit(Filter, commands);
         bool hadRules = present?.Where(rule => !rule.EndsWith(ToUserChain, StringComparison.Ordinal)).SequenceEqual(rules) == true;
-        return !hadRules || (former.Length == 0 && !forward.Contains(Jump));
+        return !hadRules || !forward.Contains(Jump);
     }
 
     /// <summary>DOCKER-USER may hold a blocklist, so it is not listed again while all jumps are in place.</summary>
     private string[]? UserRules(IptablesCommand iptables, string[] forward)
     {
         string[]? last = iptables.LastRules(Filter, UserChain);
-        bool isSettled = forward.Contains(ToUserChain) && forward.Contains(Jump) && last?.Contains(Jump) == false;
+        bool isSettled = forward.Contains(ToUserChain) && forward.Contains(Jump) && last is not null;
         return isSettled ? last : iptables.Rules(Filter, UserChain);
     }
 
@@ -89,7 +85,6 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
         }
 
         iptables.RemoveRule(Filter, ForwardChain, "-j", chain);
-        iptables.RemoveRule(Filter, UserChain, "-j", chain);
         iptables.Commit(Filter, [$"-F {chain}", $"-X {chain}"]);
         return true;
     }

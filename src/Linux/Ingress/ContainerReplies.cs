@@ -10,9 +10,6 @@ namespace MeshNet.Linux.Ingress;
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class ContainerReplies(RoutingNetlink inside)
 {
-    /// <summary>Version 0.4.0 wrote this table. It stays for the flows from before an upgrade.</summary>
-    public const string FormerTable = "inet meshnet_ingress";
-
     private const uint Replies = RoutingTable.IngressReplies;
 
     private static readonly AddressFamily[] s_families = [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6];
@@ -60,7 +57,6 @@ public sealed class ContainerReplies(RoutingNetlink inside)
     public void Remove()
     {
         NftablesTable.Delete(ReplyRules.Table, inside.Namespace);
-        NftablesTable.Delete(FormerTable, inside.Namespace);
         NftablesTable.Delete(ContainerFirewallProbe.Table, inside.Namespace);
         RemoveRouting();
     }
@@ -70,7 +66,6 @@ public sealed class ContainerReplies(RoutingNetlink inside)
         foreach (AddressFamily family in s_families)
         {
             new LeadingRules(inside, family, Replies).Ensure();
-            new LeadingRules(inside, family, RoutingTable.FormerIngressReplies).Ensure();
         }
 
         PlanDiffer.Apply(inside, new(), new() { PrunesRoute = route => route.Table == Replies });

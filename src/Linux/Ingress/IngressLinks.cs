@@ -9,7 +9,7 @@ namespace MeshNet.Linux.Ingress;
 
 /// <summary>
 /// The ingress links. A container whose outbound traffic does not pass this host, as on a macvlan network, gets a veth
-/// just for ingress. Version 0.4.0 gave every container one, which stays for the connections from before an upgrade.
+/// just for ingress.
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class IngressLinks(RoutingNetlink netlink)

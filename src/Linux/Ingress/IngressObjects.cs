@@ -51,7 +51,6 @@ public static class IngressObjects
         Table(KernelPlace.Host, IngressRules.Ipv6Table, "IPv6 ingress", IngressRules.Ipv6Body([s_port], [])),
         Table(KernelPlace.Host, RangeRules.Table, "large ingress ranges", IngressRules.RangesBody([s_range], [])),
         Table(KernelPlace.Container, ReplyRules.Table, "replies to ingress clients", s_replies.Body),
-        new(KernelPlace.Container, DeclaredKind.NftablesTable, ContainerReplies.FormerTable, "UDP ingress of 0.4.0"),
         new(
             KernelPlace.Container,
             DeclaredKind.NftablesTable,

@@ -10,7 +10,6 @@ internal static class SetUserData
 {
     private const byte KeyTypeof = 3;
     private const byte DataTypeof = 4;
-    private const byte ValueExpression = 4;
     private const int HeaderBytes = 2;
 
     /// <summary>The notes without their <c>typeof</c> records, unless nft cannot print the set without them.</summary>
@@ -19,10 +18,6 @@ internal static class SetUserData
         bool needsTypeof = SetLayout.Of(set) is { IsAnonymous: false, HasUnsizedField: true };
         return [.. Records(set).Where(record => needsTypeof || !IsTypeof(record)).SelectMany(record => record)];
     }
-
-    /// <summary>Whether a <c>typeof</c> record begins with the kind that nft 1.1.2 writes for a plain type.</summary>
-    public static bool CrashesOlderNft(AttributeTree set) =>
-        Records(set).Exists(record => IsTypeof(record) && record is [_, _, 0, sizeof(uint), ValueExpression, ..]);
 
     private static bool IsTypeof(byte[] record) => record[0] is KeyTypeof or DataTypeof;
 

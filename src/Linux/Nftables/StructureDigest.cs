@@ -35,9 +35,6 @@ internal sealed class StructureDigest : IDisposable
     {
         Add(set, NFTA_SET_NAME, NFTA_SET_FLAGS, NFTA_SET_DESC, NFTA_SET_TIMEOUT, NFTA_SET_EXPR);
         Add(set, NFTA_SET_KEY_TYPE, NFTA_SET_KEY_LEN, NFTA_SET_DATA_TYPE, NFTA_SET_DATA_LEN);
-
-        // MeshNet 0.3.0 wrote such sets with a new libnftables. Other notes are no reason to write a table again.
-        Add([Convert.ToByte(SetUserData.CrashesOlderNft(set))]);
         foreach (string element in elements.Select(element => $"{element}").Order(StringComparer.Ordinal))
         {
             Add(Encoding.ASCII.GetBytes(element));

@@ -34,7 +34,7 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
             : null;
         if (present is not null && table.IsOutdated(present))
         {
-            // The table of an earlier version is replaced, and replies to open UDP flows must still pass (I3).
+            // An upgrade may replace the table, and replies to open UDP flows must still pass (I3).
             wanted[PolicyRules.Asked] = present.ElementsOf(PolicyRules.Asked);
         }
 

@@ -61,10 +61,7 @@ public sealed class TransitLinks(OverlayHost host)
         }
 
         // The tables drop replies that have no route, so they come after the routes.
-        if (EnsureTables(TransitRules.Body(plan), plan.HasIpv6 ? TransitRules.Ipv6Body(plan) : null, result))
-        {
-            result.Try(KernelObject.Entry, "routing rules", () => TransitRoutes.RemovePolicyRouting(Netlink, result));
-        }
+        EnsureTables(TransitRules.Body(plan), plan.HasIpv6 ? TransitRules.Ipv6Body(plan) : null, result);
 
         // Last, so that a peer that changes links has a route all the time.
         foreach (bool isTunnel in s_kinds.Except(plan.Peers.Select(peer => peer.IsTunnelled)))
@@ -99,7 +96,6 @@ public sealed class TransitLinks(OverlayHost host)
         KernelResult result = new();
         RemoveLink(isTunnel: false, result);
         RemoveLink(isTunnel: true, result);
-        result.Try(KernelObject.Entry, "routing rules", () => TransitRoutes.RemovePolicyRouting(Netlink, result));
         EnsureTables(null, null, result);
         return result;
     }
@@ -116,10 +112,10 @@ public sealed class TransitLinks(OverlayHost host)
     private bool IsTransit(int index) =>
         index > 0 && Netlink.Links.Find(index) is { } link && OverlayNames.IsOurs(link, OverlayNames.TransitPrefix);
 
-    private bool EnsureTables(string? ipv4, string? ipv6, KernelResult result)
+    private void EnsureTables(string? ipv4, string? ipv6, KernelResult result)
     {
         NamespacePlan tables = new() { Tables = [(TransitRules.Table, ipv4), (TransitRules.Ipv6Table, ipv6)] };
-        return result.Try(KernelObject.Rules, TransitRules.Table, () => PlanDiffer.Apply(Netlink, result, tables));
+        result.Try(KernelObject.Rules, TransitRules.Table, () => PlanDiffer.Apply(Netlink, result, tables));
     }
 
     /// <summary>Behind 1:1 NAT the host does not have its advertised address.</summary>

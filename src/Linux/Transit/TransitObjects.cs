@@ -20,10 +20,6 @@ public static class TransitObjects
             DeclaredKind.Routing,
             $"{ReservedRange.Hosts}, {ReservedRange.ReturnPaths}, {ReservedRange.TransitIpv6}",
             "the transit links' routes, in the local table"),
-        new(KernelPlace.Host, DeclaredKind.Routing, "table *", "the transit links of 0.3.0, with a rule for each host")
-        {
-            RemoveRouting = TransitRoutes.RemovePolicyRouting,
-        },
         Table(KernelPlace.Host, TransitRules.Table, "the transit links", TransitRules.Body(s_plan)),
         Table(KernelPlace.Host, TransitRules.Ipv6Table, "IPv6 on the transit links", TransitRules.Ipv6Body(s_plan)),
     ];

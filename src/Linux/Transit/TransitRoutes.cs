@@ -46,34 +46,11 @@ internal static class TransitRoutes
         };
     }
 
-    /// <summary>Removes what 0.3.0 has for each peer: a rule for its mark, that rule's table, and a route.</summary>
-    public static void RemovePolicyRouting(RoutingNetlink netlink, KernelResult result)
-    {
-        foreach (TransitAddresses family in new[] { TransitAddresses.V4, TransitAddresses.V6 })
-        {
-            PolicyRule[] rules = [.. netlink.Rules.List(family.Family).Where(IsOfPeer)];
-            if (rules.Length == 0)
-            {
-                continue;
-            }
-
-            HashSet<IPAddress> peers = [.. rules.Select(rule => family.Of(Ipv4.ToAddress(rule.Table)))];
-            PlanDiffer.Apply(netlink, result, new()
-            {
-                PrunesRoute = route => !route.IsOurs && peers.Contains(route.Gateway ?? route.Destination.BaseAddress),
-                PrunesRule = rules.Contains,
-            });
-        }
-    }
-
     /// <summary>
     /// VXLAN over IPv6 is not fragmented, so packets for other destinations take this route too, for its MTU. Without a
     /// gateway, the kernel would ask for those destinations by ARP, and for the masked one of ingress packets.
     /// </summary>
     private static Route ToPeer(IPAddress peer, int link) => To(peer, link) with { Gateway = peer, OnLink = true };
-
-    private static bool IsOfPeer(PolicyRule rule) =>
-        rule.Mark == rule.Table && TunnelAddresses.Sources.Contains(Ipv4.ToAddress(rule.Table));
 
     /// <summary>
     /// The route has no MTU, because an ICMP "too big" would quote its destination instead of the client's address.

@@ -107,12 +107,12 @@ public static class TransitRules
 
     /// <summary>
     /// After a flush, a packet for the transit address would reach whatever listens at its port or publishes it (I18).
-    /// So it travels without that address, which only this table restores. Earlier versions send and need the address.
+    /// So it travels without that address, which only this table restores.
     /// </summary>
     private static string Masking(TransitPlan plan, TransitAddresses family)
     {
         string destination = $"{family.Keyword} daddr";
-        IEnumerable<IPAddress> peers = plan.Peers.Where(peer => peer.Unmasks).Select(peer => family.Of(peer.Address));
+        IEnumerable<IPAddress> peers = plan.Peers.Select(peer => family.Of(peer.Address));
         string listed = string.Join(", ", peers);
         string mask = $"{destination} {{ {listed} }} ct direction original {destination} set {family.Masked}";
         return $$"""

@@ -25,7 +25,7 @@ public sealed record DirectMode(string? LinkName, MacAddress Mac, ValueArray<Dir
 
         string Error(NodeRecord host, int index) =>
             segment.Detours[index].Length > 0 ? segment.Detours[index]
-            : host.Mac is null ? "it has not announced its MAC: it runs an earlier version, or its underlay is not Ethernet or is a balance-tlb or -alb bond"
+            : host.Mac is null ? "it has not announced its MAC: its underlay is not Ethernet or is a balance-tlb or -alb bond"
             : own;
     }
 

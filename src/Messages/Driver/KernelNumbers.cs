@@ -246,9 +246,6 @@ public static class RoutingTable
     /// <summary>In a container: the replies to ingress clients. The packet mark of the same value selects it.</summary>
     public const uint IngressReplies = NarrowPaths + 2;
 
-    /// <summary>In a container: the same for the connections that version 0.4.0 opened.</summary>
-    public const uint FormerIngressReplies = NarrowPaths + 1;
-
     /// <summary>In the tunnel's namespace: VXLAN to relayed hosts.</summary>
     public const uint Relayed = 100;
 

@@ -26,15 +26,6 @@ public static class GatewayProblems
         Help = "With `meshnet.egress.gateway = meshnet`, the daemon must ask Docker which container an endpoint belongs to.",
     };
 
-    public static readonly ProblemType<(string host, string network)> OldHost = new(
-        "single-interface-host-outdated",
-        Severity.Notice,
-        "{host} runs a version before 0.5.0, so its containers on network {network} have two interfaces",
-        Remedy.Steps("upgrade {host}, and restart those containers"))
-    {
-        Help = "Such a host ignores the option `single-interface`. Its containers still reach all others.",
-    };
-
     public static readonly ProblemType<(string container, string port, string network)> PortMissesServer = new(
         "published-port-misses-server",
         Severity.Notice,

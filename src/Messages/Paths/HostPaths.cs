@@ -36,11 +36,13 @@ public sealed class HostPaths(MeshView view)
         former.Self == view.Self && ReferenceEquals(former.Nodes, view.Nodes) && ReferenceEquals(former.Paths, view.Paths) && ReferenceEquals(former.Tunnels, view.Tunnels)
         && ReferenceEquals(former.Encryption, view.Encryption) && (view.Paths.IsEmpty || HasEncrypted(former) == HasEncrypted(view));
 
-    /// <summary>False for a host of a version without NAT traversal.</summary>
-    public bool Traverses(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.NatTraversal;
+    /// <inheritdoc cref="NodeRecord.IsTooOld"/>
+    public bool IsTooOld(NodeId host) => view.Nodes.GetValueOrDefault(host) is { IsTooOld: true };
 
-    /// <summary>The record of a host that was downgraded is stale, and does not count.</summary>
-    public PathsRecord RecordOf(NodeId host) => view.Paths.TryGetValue(host, out PathsRecord? record) && Traverses(host) ? record : PathsRecord.Default;
+    public PathsRecord RecordOf(NodeId host) =>
+        view.Paths.TryGetValue(host, out PathsRecord? record) && view.Nodes.ContainsKey(host)
+            ? record
+            : PathsRecord.Default;
 
     public bool IsOpen(NodeId host) => RecordOf(host).Inbound == Inbound.Open;
 
@@ -48,7 +50,8 @@ public sealed class HostPaths(MeshView view)
     public bool IsPlain(NodeId from, NodeId to) => IsDirect(from, to) && !Privacy.Forbids(from, to);
 
     /// <summary>Whether plain VXLAN would work between two hosts.</summary>
-    public bool IsDirect(NodeId from, NodeId to) => LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to));
+    public bool IsDirect(NodeId from, NodeId to) =>
+        !IsTooOld(from) && !IsTooOld(to) && (LinkBetween(from, to)?.IsPlain ?? (IsOpen(from) && IsOpen(to)));
 
     /// <summary>Whether two hosts share a private or trusted network, with or without WireGuard on it.</summary>
     public bool IsNear(NodeId from, NodeId to) =>
@@ -68,17 +71,22 @@ public sealed class HostPaths(MeshView view)
     public VxlanRoute To(NodeId peer, bool isEncrypted = false)
     {
         NodeRecord host = view.Nodes[peer];
+        if (host.IsTooOld)
+        {
+            return new VxlanRoute.None(
+                $"{host.Name} runs MeshNet {host.Version}, which is too old for this mesh: upgrade it to 0.6.0 first");
+        }
+
         PeerLink? link = LinkBetween(view.Self, peer);
         bool isAdvertised = link is null || IsAdvertised(view.Self, peer, link);
         return IsPlain(view.Self, peer) && (isAdvertised || !isEncrypted) ? new VxlanRoute.Plain(link?.Remote.Address ?? host.Vtep)
-            : !Traverses(peer) ? new VxlanRoute.None($"{host.Name} runs an earlier version of MeshNet, which cannot reach a host behind NAT: update it")
             : view.Tunnels.GetValueOrDefault(view.Self) is { Error.Length: > 0 } own
                 ? new VxlanRoute.None($"the path to {host.Name} needs WireGuard: {own.Error}{ClearTextAdvice(peer)}")
             : new VxlanRoute.Tunnelled(AddressesOf(peer).Destination);
     }
 
-    /// <summary>Whether containers' packets take the inner tunnel while they are relayed to a peer. A host of 0.2.0 has none.</summary>
-    public bool HasInnerTunnel(NodeId peer) => view.Nodes[peer].Revision >= ProtocolRevision.Sites && To(peer) is VxlanRoute.Tunnelled;
+    /// <summary>Whether containers' packets take the inner tunnel while they are relayed to a peer.</summary>
+    public bool HasInnerTunnel(NodeId peer) => To(peer) is VxlanRoute.Tunnelled;
 
     /// <summary>The end of a message about a tunnel that fails: the setting that would do without it. Empty if there is none.</summary>
     public string ClearTextAdvice(NodeId peer) => !Privacy.Forbids(view.Self, peer) ? ""

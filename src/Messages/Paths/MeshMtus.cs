@@ -15,10 +15,18 @@ public sealed class MeshMtus(MeshView view)
         view.Nodes.Where(host => host.Key == view.Self || _paths.IsOpen(host.Key) || _paths.IsPlain(view.Self, host.Key)).Min(host => host.Value.UnderlayMtu);
 
     /// <summary>
-    /// What the containers' MTU is derived from. A narrow host uses it too, because its containers must accept the packets that reach it in fragments. A host of an
-    /// earlier version gives its containers the smallest MTU, and so all hosts do while there is one.
+    /// What the containers' MTU is derived from: the largest MTU that more than half of the open hosts have. A narrow
+    /// host uses it too, because its containers must accept the packets that reach it in fragments. Linux does not
+    /// fragment VXLAN over IPv6, so there it is the smallest.
     /// </summary>
-    public int Common => view.Nodes.Values.All(host => host.PathMtus is not null) ? Majority : Smallest;
+    public int Common
+    {
+        get
+        {
+            int[] mtus = [.. view.Nodes.Keys.Where(_paths.IsOpen).Select(host => Of(host).Widest).Order()];
+            return mtus.Length > 0 && IsIpv4(view.Nodes[view.Self].Vtep) ? mtus[(mtus.Length - 1) / 2] : Smallest;
+        }
+    }
 
     /// <summary>The most that this host sends to any other.</summary>
     public int Own => Math.Min(Common, Of(view.Self).Widest);
@@ -26,16 +34,6 @@ public sealed class MeshMtus(MeshView view)
     /// <summary>A neighbour on this host's LAN that is not open relays nothing, so its uplink does not count.</summary>
     private int SmallestToRelays => _smallestToRelays ??=
         view.Nodes.Where(host => host.Key == view.Self || _paths.IsOpen(host.Key)).Min(host => host.Value.UnderlayMtu);
-
-    /// <summary>The largest MTU that more than half of the open hosts have. Linux does not fragment VXLAN over IPv6, so there it is the smallest.</summary>
-    private int Majority
-    {
-        get
-        {
-            int[] mtus = [.. view.Nodes.Where(host => host.Value.PathMtus is not null && _paths.IsOpen(host.Key)).Select(host => host.Value.PathMtus!.Widest).Order()];
-            return mtus.Length > 0 && IsIpv4(view.Nodes[view.Self].Vtep) ? mtus[(mtus.Length - 1) / 2] : Smallest;
-        }
-    }
 
     /// <summary>The effective MTU of the pair that this host forms with a peer, on the path that their containers' packets take.</summary>
     /// <param name="isEncrypted">For an encrypted network.</param>
@@ -68,19 +66,16 @@ public sealed class MeshMtus(MeshView view)
             .Where(path => path.Mtu.Underlay < common).ToImmutableSortedDictionary(path => path.Peer, path => path.Mtu.Container);
     }
 
-    /// <summary>
-    /// The plain paths that need a route with their MTU. All do while a host of an earlier version lowers <see cref="Common"/>, because running containers still
-    /// send IPv6 packets of their former size.
-    /// </summary>
+    /// <summary>The plain paths that need a route with their MTU.</summary>
     /// <param name="isEncrypted">The paths of encrypted networks.</param>
     public ImmutableArray<(IPAddress Destination, int Mtu)> Narrow(bool isEncrypted)
     {
-        (int majority, int common, IPAddress own) = (Majority, Common, view.Nodes[view.Self].Vtep);
+        (int common, IPAddress own) = (Common, view.Nodes[view.Self].Vtep);
         MeasuredMtus ours = Of(view.Self);
         return
         [
             .. from host in view.Nodes
-               where host.Key != view.Self && (common < majority || ours.To(host.Key) < majority || Of(host.Value).To(view.Self) < majority)
+               where host.Key != view.Self && (ours.To(host.Key) < common || host.Value.PathMtus.To(view.Self) < common)
                let peer = host.Key
                let mtu = Math.Min(To(peer, isTunnelled: false, isEncrypted).Underlay, common)
                let vtep = (_paths.To(peer, isEncrypted) as VxlanRoute.Plain)?.Vtep
@@ -98,9 +93,7 @@ public sealed class MeshMtus(MeshView view)
         return measured.Narrow.Where(path => path.Key == peer || _paths.IsOpen(path.Key)).Select(path => path.Value).Append(measured.Widest).Min();
     }
 
-    private static MeasuredMtus Of(NodeRecord host) => host.PathMtus ?? new(host.UnderlayMtu);
-
-    private MeasuredMtus Of(NodeId host) => Of(view.Nodes[host]);
+    private MeasuredMtus Of(NodeId host) => view.Nodes[host].PathMtus;
 }
 
 /// <summary>The largest packets between two hosts, in bytes.</summary>

@@ -45,13 +45,10 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
     public bool AllowsRoutes(NodeId one, NodeId other) =>
         !KnowJoins(one, other) || IsTested(one, other) || AdvertisedEnds(one, other).All(Accepts);
 
-    /// <summary>False for a host of 0.2.0, which would go on sending in clear.</summary>
-    public bool Follows(NodeId host) => view.Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.Sites;
-
     /// <summary>False if one of them runs 0.6.0, which sends in clear between any private addresses.</summary>
     public bool KnowJoins(NodeId one, NodeId other) => JoinedOver(one) is not null && JoinedOver(other) is not null;
 
-    public ClearTextPolicy PolicyOf(NodeId host) => view.Paths.TryGetValue(host, out PathsRecord? record) && Follows(host) ? record.ClearText : ClearTextPolicy.Default;
+    public ClearTextPolicy PolicyOf(NodeId host) => paths.RecordOf(host).ClearText;
 
     /// <summary>What this host should publish as <see cref="EncryptionRecord.Inherited"/>.</summary>
     /// <param name="joinedOver">This host's, which the view lacks at the first start after an upgrade.</param>
@@ -94,7 +91,8 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
 
     private bool EncryptsAll(NodeId one, NodeId other) => PolicyOf(one).EncryptsAll || PolicyOf(other).EncryptsAll;
 
-    private bool CanSwitch(NodeId one, NodeId other) => Follows(one) && Follows(other) && paths.IsDirect(one, other);
+    private bool CanSwitch(NodeId one, NodeId other) =>
+        view.Nodes.ContainsKey(one) && view.Nodes.ContainsKey(other) && paths.IsDirect(one, other);
 
     private bool HasForbiddenAddress(NodeId one, NodeId other) => !EndsOf(one, other).All(Allows);
 

@@ -49,10 +49,7 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
                where vtep is not null
                let isTunnelled = !paths.IsPlain(view.Self, host)
                where isTunnelled || hasIngress
-               select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container)
-               {
-                   Unmasks = view.Nodes[host].Revision >= ProtocolRevision.PortOwners,
-               },
+               select new TransitPeer(paths.AddressesOf(host).Source, vtep, isTunnelled, mtus.To(host).Container),
         ];
         IEnumerable<TransitPeer> edges = view.Edges.Where(edge => edge.Find(view.Self) is not null)
             .Select(edge => new TransitPeer(edge.PeerAddress, edge.PeerAddress, IsTunnelled: false, EdgeMtu));
@@ -65,13 +62,20 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
     }
 
     /// <summary>Where the VXLAN packets to a host go; null if no transit link leads there.</summary>
-    public static IPAddress? VtepOf(NodeId host, MeshView view, HostPaths paths) => host == view.Self || !paths.Privacy.Follows(host) || !paths.Privacy.Follows(view.Self) ? null
-        : paths.To(host) switch
+    public static IPAddress? VtepOf(NodeId host, MeshView view, HostPaths paths)
+    {
+        if (host == view.Self || !view.Nodes.ContainsKey(host) || !view.Nodes.ContainsKey(view.Self))
+        {
+            return null;
+        }
+
+        return paths.To(host) switch
         {
             VxlanRoute.Tunnelled tunnelled => tunnelled.Vtep,
             VxlanRoute.Plain plain when view.Nodes.Count <= PlainHostsMax && plain.Vtep.AddressFamily == view.Nodes[view.Self].Vtep.AddressFamily => plain.Vtep,
             _ => null,
         };
+    }
 
     /// <summary>A host's MAC on both links: locally administered, and ending in its address.</summary>
     public static MacAddress MacOf(IPAddress address) => new([0x02, 0x6d, .. address.GetAddressBytes()]);
@@ -117,9 +121,6 @@ public sealed record TransitPeer(IPAddress Address, IPAddress Vtep, bool IsTunne
 {
     /// <summary>The conntrack zone of the ingress connections that the peer forwards to this host.</summary>
     public ushort Zone { get; init; }
-
-    /// <summary>The peer takes ingress packets that are sent to <see cref="TransitAddresses.Masked"/>.</summary>
-    public bool Unmasks { get; init; }
 
     /// <summary>The conntrack mark of the connections that the peer routes to this host's containers.</summary>
     public uint Mark => Ipv4.ToUnit(Address);

@@ -7,18 +7,20 @@ namespace MeshNet.Messages;
 /// <param name="Version">The MeshNet version that it runs.</param>
 public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, string Version)
 {
-    /// <summary>The MAC of the interface that has <see cref="Vtep"/>; null where that is not Ethernet. An earlier version does not write it.</summary>
+    /// <summary>The MAC of the interface that has <see cref="Vtep"/>; null where that is not Ethernet.</summary>
     public MacAddress? Mac { get; init; }
 
     /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
     public ProtocolRevision Revision { get; init; } = ProtocolRevision.PortOwners;
 
-    /// <summary>Null if an earlier version wrote the record.</summary>
-    public MeasuredMtus? PathMtus { get; init; }
+    /// <summary>The host runs a version before 0.6.0, so no container traffic is exchanged with it.</summary>
+    public bool IsTooOld => Revision < ProtocolRevision.PortOwners;
+
+    public MeasuredMtus PathMtus { get; init; } = new(UnderlayMtu);
 
     /// <summary>
     /// The private subnets over which the operator joined this host, where its paths may be in clear (I12). Null if
-    /// 0.6.0 wrote the record. It is encoded only after <see cref="PathMtus"/>.
+    /// 0.6.0 wrote the record.
     /// </summary>
     public ValueArray<IPNetwork>? JoinedOver { get; init; }
 
@@ -29,20 +31,13 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
         writer.Address(Vtep);
         writer.Varint((ulong)UnderlayMtu);
         writer.Text(Version);
-        if (Revision >= ProtocolRevision.HostMac)
+        writer.Boolean(Mac is not null);
+        writer.Raw(Mac?.ToArray() ?? []);
+        writer.Byte((byte)Revision);
+        PathMtus.Write(writer);
+        if (JoinedOver is { } subnets)
         {
-            writer.Boolean(Mac is not null);
-            writer.Raw(Mac?.ToArray() ?? []);
-        }
-
-        if (Revision > ProtocolRevision.HostMac)
-        {
-            writer.Byte((byte)Revision);
-            PathMtus?.Write(writer);
-            if (PathMtus is not null && JoinedOver is { } subnets)
-            {
-                SubnetList.Write(writer, subnets);
-            }
+            SubnetList.Write(writer, subnets);
         }
 
         return writer.ToArray();
@@ -52,44 +47,23 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     {
         WireReader reader = new(bytes);
         NodeRecord record = new(reader.Text(), reader.Address(), reader.Int32(), reader.Text());
-        return reader.AtEnd ? record with { Revision = ProtocolRevision.First } : record with
+        return record with
         {
-            Mac = reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null,
-            Revision = reader.AtEnd ? ProtocolRevision.HostMac : (ProtocolRevision)reader.Byte(),
-            PathMtus = reader.AtEnd ? null : MeasuredMtus.Read(ref reader),
+            Mac = !reader.AtEnd && reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null,
+            Revision = reader.AtEnd ? ProtocolRevision.Unstated : (ProtocolRevision)reader.Byte(),
+            PathMtus = reader.AtEnd ? record.PathMtus : MeasuredMtus.Read(ref reader),
             JoinedOver = reader.AtEnd ? null : SubnetList.Read(ref reader),
         };
     }
 }
 
-/// <summary>A daemon's capabilities; each revision includes those before it. The first two are inferred from the node record's length.</summary>
+/// <summary>A daemon's capabilities; each revision includes those before it.</summary>
 public enum ProtocolRevision : byte
 {
-    /// <summary>It does not support encrypted networks.</summary>
-    First = 0,
+    /// <summary>Version 0.1.0 writes none.</summary>
+    Unstated = 0,
 
-    /// <summary>It supports encrypted networks if it keeps a <see cref="TunnelRecord"/>.</summary>
-    HostMac = 1,
-
-    /// <summary>It supports encrypted networks, and decrypts packets with synthetic nonces.</summary>
-    SyntheticNonces = 2,
-
-    /// <summary>It reaches hosts behind NAT, and keeps its <see cref="PathsRecord"/> current.</summary>
-    NatTraversal = 3,
-
-    /// <summary>Version 0.3.0: it follows the mesh's rule on paths in clear.</summary>
-    Sites = 4,
-
-    /// <summary>
-    /// Version 0.4.0: each of its tunnels has a preshared key of its own, it repeats lock-outs and revocations, and it
-    /// answers a <see cref="KeyRequest"/>.
-    /// </summary>
-    PairKeys = 5,
-
-    /// <summary>Version 0.5.0: it knows the network option <c>single-interface</c>.</summary>
-    SingleInterface = 6,
-
-    /// <summary>Version 0.6.0: it unmasks forwarded ingress, and gives it only to containers that ask for it.</summary>
+    /// <summary>Version 0.6.0, the oldest that shares a mesh with this one.</summary>
     PortOwners = 7,
 }
 

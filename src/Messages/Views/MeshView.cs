@@ -65,9 +65,9 @@ public sealed record MeshView(
     public EdgeRecord? EdgeNamed(string name) =>
         Edges.FirstOrDefault(edge => edge.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    /// <returns>Empty if the host has no such attribute, or was downgraded and so cannot withdraw it.</returns>
+    /// <returns>Empty if the host has no such attribute, or is not a member.</returns>
     public string AttributeOf(NodeId host, string name) =>
-        Nodes.GetValueOrDefault(host)?.Revision >= ProtocolRevision.PairKeys
+        Nodes.ContainsKey(host)
             ? Attributes.GetValueOrDefault(host, AttributesRecord.None).Values.GetValueOrDefault(name, "")
             : "";
 }

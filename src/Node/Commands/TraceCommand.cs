@@ -131,7 +131,7 @@ public static class TraceCommand
             char separator = route.Contains('?', StringComparison.Ordinal) ? '&' : '?';
             string path = at.IsHere
                 ? $"/meshnet/{route}"
-                : $"/meshnet/hosts/{host}/{route}{separator}patience={TraceRun.Timeout.TotalSeconds:0}s";
+                : $"/meshnet/hosts/{host}/{route}{separator}timeout={TraceRun.Timeout.TotalSeconds:0}s";
             try
             {
                 return (await daemon.GetAsync(path, type, cancellation).ConfigureAwait(false), "");

@@ -54,7 +54,7 @@ public static class ProblemRegistry
             DaemonProblems.KernelTooOld,
         ]),
         new("Conflicts", [ConflictProblems.NetworkName, ConflictProblems.ContainerName, ConflictProblems.Subnet, ConflictProblems.HostSubnet]),
-        new("Encryption", [EncryptionProblems.HostSendsCleartext, EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
+        new("Encryption", [EncryptionProblems.NetworkUnencrypted, TunnelProblems.Unavailable]),
         new("Network options", [OptionProblems.Unchecked]),
         new("Kernel", [ReconcilerProblems.KernelError]),
         .. FeatureList.All.SelectMany(feature => feature.Problems),

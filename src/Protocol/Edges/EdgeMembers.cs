@@ -15,10 +15,6 @@ public static class EdgeMembers
     /// <summary>The attribute with the host's <see cref="EdgePorts.Summary"/>.</summary>
     public static string ArrivalsAttribute(EdgeRecord edge) => $"edge-arrivals:{edge.Name}";
 
-    /// <summary>A host of an earlier version would pass a probe on to the container.</summary>
-    public static bool AllKnowProbes(EdgeRecord edge, MeshView view) =>
-        !edge.Hosts.Any(host => view.Nodes.GetValueOrDefault(host.Id)?.Revision < ProtocolRevision.PortOwners);
-
     /// <summary>
     /// Where this host's WireGuard clients connect to edges, as phrases such as "7952 of edge cloud".
     /// </summary>
@@ -27,17 +23,15 @@ public static class EdgeMembers
         where edge.Find(view.Self) is not null && view.AttributeOf(view.Self, ClientsAttribute(edge)).Length > 0
         select $"{edge.Find(view.Self)!.ClientPort} of edge {edge.Name}";
 
-    public static bool KnowsEdges(NodeRecord? host) => host?.Revision >= ProtocolRevision.SingleInterface;
-
     public static bool IsSilent(EdgeRecord edge, MeshView view) =>
         view.AttributeOf(view.Self, SilentAttribute).Split(' ').Contains(edge.Name);
 
-    /// <returns>Null if the host has published none, or runs a version without edges.</returns>
+    /// <returns>Null if the host has published none.</returns>
     public static WireGuardKey? KeyOf(NodeId host, MeshView view)
     {
         Span<byte> bytes = stackalloc byte[WireGuardKey.Length];
         bool isRead = Convert.TryFromBase64String(view.AttributeOf(host, KeyAttribute), bytes, out int length);
-        return isRead && length == bytes.Length && KnowsEdges(view.Nodes[host]) ? new(bytes) : null;
+        return isRead && length == bytes.Length ? new(bytes) : null;
     }
 
     /// <summary>The hosts of a new file. Those of the former file keep their numbers.</summary>

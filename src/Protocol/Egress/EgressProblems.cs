@@ -40,12 +40,6 @@ public static class EgressProblems
         MessageHasAdvice = true,
     };
 
-    public static readonly ProblemType<(string host, string network)> OldHost = new(
-        "egress-host-outdated",
-        Severity.Warning,
-        "{host} runs a version before 0.4.0, which cannot enforce the egress list of network {network}",
-        Remedy.Steps("upgrade MeshNet on {host}"));
-
     public static readonly ProblemType<(string container, string host, string reason)> ExitUnusable = new(
         "exit-host-unusable",
         Severity.Critical,
@@ -118,7 +112,7 @@ public static class EgressProblems
 
     public static ImmutableArray<ProblemType> All =>
     [
-        Invalid, NotEnforced, NamesFull, Closed, Refused, OldHost, ExitUnusable, ExitDead, ExitReplaced,
+        Invalid, NotEnforced, NamesFull, Closed, Refused, ExitUnusable, ExitDead, ExitReplaced,
         ExitDrops, Denied, SavedRuleset, LookupRefused,
     ];
 }

@@ -57,8 +57,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     /// <summary>
     /// Prefers local containers, which saves a hop, and then those of hosts on the same private network.
     /// Unhealthy containers and those on unresponsive or, worst, dead hosts are used only if
-    /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link. A host of 0.2.0 has none, so it is
-    /// reached at its own port or, if it is tunnelled, last of all on its containers' network, provided that this host exposes that.
+    /// there are no others; a host whose daemon is down may still serve (I2, I3). Other hosts are reached by a transit link.
+    /// A host without one is reached at its own port.
     /// </summary>
     private static ValueArray<IngressTarget> Choose(
         IngressService service,
@@ -68,16 +68,12 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         IReadOnlyDictionary<string, uint> places)
     {
         HostPaths paths = new(view);
-        ILookup<bool, IngressMember> byTunnel = asking.ToLookup(member => IsTunnelled(member, view, paths));
-        HashSet<NetworkId> exposed = [.. byTunnel[true].Select(member => member.Network).Distinct().Where(network => IsExposed(network, view))];
         IngressMember[] usable =
         [
-            .. byTunnel[false]
+            .. asking
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || MayUsePortOf(member.Host))
-                .Concat(byTunnel[true].Where(member => exposed.Contains(member.Network) && member.Endpoint.Rival is null))
                 .GroupBy(member => (
                     member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host),
-                    IsTunnelled: IsTunnelled(member, view, paths),
                     IsFar: member.Host != view.Self && !paths.IsNear(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];
@@ -87,7 +83,6 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
                 .Select(member => new IngressTarget(Ipv4.ToAddress(places[member.Container.Id]), member.Port.ContainerPort, 1, IsHere: true)),
         ];
         IEnumerable<IngressTarget> targets = here.Length > 0 ? here
-            : usable.Any(member => IsTunnelled(member, view, paths)) ? usable.Select(OnOverlay)
             : usable.GroupBy(member => member.Host).Select(host => OnHost(host.Key, host.Count()));
         return [.. targets];
 
@@ -105,24 +100,6 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
                 ? new(paths.AddressesOf(host).Source, service.Port, members, IsHere: false) { Transit = new(view.Nodes[view.Self].Vtep, underlay) }
                 : new(underlay, service.Port, members, IsHere: false);
         }
-
-        IngressTarget OnOverlay(IngressMember member)
-        {
-            NetworkRecord network = view.Networks[member.Network].Record;
-            uint address = member.Endpoint.Address;
-            IPAddress own = network is { HasIpv4: false, Ipv6: { } ipv6 } ? ipv6.Counterpart(address, network.Ipv4Subnets) : Ipv4.ToAddress(address);
-            return new(own, member.Port.ContainerPort, 1, IsHere: false) { IsProxied = true };
-        }
-    }
-
-    /// <summary>The network that this host has to expose because all of a service's containers are on tunnelled hosts of 0.2.0; null if there is no need.</summary>
-    public static NetworkView? NetworkToExpose(IngressService service, MeshView view)
-    {
-        HostPaths paths = new(view);
-        return service.Members.All(member => IsTunnelled(member, view, paths))
-            && !service.Members.Select(member => member.Network).Distinct().Any(network => IsExposed(network, view))
-            ? view.Networks.GetValueOrDefault(service.Members[0].Network)
-            : null;
     }
 
     /// <summary>The targets of one port of a range.</summary>
@@ -130,23 +107,17 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         ? Targets
         : [.. Targets.Select(target => target with { Port = (ushort)(target.Port + port - Port) })];
 
-    private static bool IsTunnelled(IngressMember member, MeshView view, HostPaths paths) =>
-        member.Host != view.Self && !paths.IsPlain(view.Self, member.Host) && !paths.Privacy.Follows(member.Host);
-
-    private static bool IsExposed(NetworkId network, MeshView view) =>
-        view.Networks.GetValueOrDefault(network)?.Endpoints.Values.Any(endpoint => endpoint.IsHost && endpoint.Owner == view.Self) == true;
-
     private static bool IsOpen(IngressService service, NodeId host, MeshView view, HostPaths paths) =>
         view.Nodes.ContainsKey(host) && paths.IsPlain(view.Self, host)
         && view.Ingress.TryGetValue(host, out IngressRecord? ports)
         && ports.Open.Any(port => port.Contains(service.Ports));
 }
 
-/// <summary>A local container, another host that has backends, or a container on a tunnelled host.</summary>
+/// <summary>A local container, or another host that has backends.</summary>
 /// <param name="Members">The number of containers behind it, which is its load-balancing weight.</param>
 public readonly record struct IngressTarget(IPAddress Address, ushort Port, int Members, bool IsHere)
 {
-    /// <summary>Only the daemon's proxy connects to it, because the host forwards no packets into an exposed network.</summary>
+    /// <summary>Only the daemon's proxy connects to it.</summary>
     public bool IsProxied { get; init; }
 
     /// <summary>Null unless <see cref="Address"/> is that of a host on a transit link.</summary>

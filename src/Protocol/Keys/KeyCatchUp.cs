@@ -31,7 +31,7 @@ internal sealed class KeyCatchUp(MeshContext context, KeyState keys, KeyMembers 
             return;
         }
 
-        NodeId[] peers = [.. members.Reachable.Where(members.IsCurrentRevision).Where(holders.HasNewest)];
+        NodeId[] peers = [.. members.Reachable.Where(holders.HasNewest)];
         if (peers.Length > 0)
         {
             Send(peers[_requests % peers.Length], new KeyRequest());

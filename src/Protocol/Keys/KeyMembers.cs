@@ -32,10 +32,6 @@ internal sealed class KeyMembers(MeshContext context)
 
     public KeyRecord? Record(NodeId node) => context.Replicas.Log(node)?.Value(RecordKey.Key) is { } value ? KeyRecord.Decode(value) : null;
 
-    /// <summary>Whether a member has <see cref="ProtocolRevision.PairKeys"/>.</summary>
-    public bool IsCurrentRevision(NodeId member) =>
-        context.Table.Nodes.GetValueOrDefault(member)?.Revision >= ProtocolRevision.PairKeys;
-
     public string NamesOf(IEnumerable<NodeId> hosts) => Printable.List([.. hosts.Select(context.Table.NameOf)]);
 
     public void Apply(RecordChange change)

@@ -3,9 +3,6 @@ namespace MeshNet.Protocol.Keys;
 /// <summary>Key state stored besides the <see cref="Keyring"/>: this host's key pair, and the newest wrapped keys, for hosts that need them later.</summary>
 internal static class KeyRows
 {
-    private const int NodeIdBytes = 16;
-
-    private static readonly byte[] UnawareKey = "unaware-of-upgrade"u8.ToArray();
     private static readonly byte[] PrivateKey = "private"u8.ToArray();
     private static readonly byte[] NewsKey = "news"u8.ToArray();
     private static readonly byte[] SupersededKey = "superseded-news"u8.ToArray();
@@ -22,23 +19,6 @@ internal static class KeyRows
     public static StoreWrite ToRow(KeyNews news) => new(Buckets.Keyring, NewsKey, Encode(news));
 
     public static StoreWrite ToSupersededRow(KeyNews news) => new(Buckets.Keyring, SupersededKey, Encode(news));
-
-    /// <summary>The members that may not know of this host's upgrade: see <see cref="TunnelSecrets"/>.</summary>
-    public static IEnumerable<NodeId> ReadUnaware(ReadBucket read) => (Row(read, UnawareKey) ?? [])
-        .Chunk(NodeIdBytes)
-        .Where(bytes => bytes.Length == NodeIdBytes)
-        .Select(bytes => new WireReader(bytes).Node());
-
-    public static StoreWrite ToUnawareRow(IReadOnlyCollection<NodeId> hosts)
-    {
-        WireWriter writer = new();
-        foreach (NodeId host in hosts)
-        {
-            writer.Node(host);
-        }
-
-        return new(Buckets.Keyring, UnawareKey, hosts.Count == 0 ? null : writer.ToArray());
-    }
 
     private static KeyNews? Decode(byte[]? row)
     {

@@ -41,7 +41,7 @@ public sealed class KeyService
         _broadcaster = new(context, _members);
         _catchUp = new(context, _keys, _members, _holders);
         _restrictions = new(context, _members, _holders, epochs);
-        _tunnels = new(context, _keys, _members, _holders, read);
+        _tunnels = new(context, _keys, _members, _holders);
         _withdrawal = new(context, epochs, _members.Known, _keys.Pair);
         Tokens = new(context, this, _keys.Pair);
         _keys.Changed += _steps.ForgetProgress;
@@ -191,7 +191,7 @@ public sealed class KeyService
                 _restrictions.Invalidate(_context.Admissions.Of(change.Owner)!);
                 _automatic.Invalidate();
                 break;
-            case RecordKind.Node or RecordKind.Tunnel:
+            case RecordKind.Tunnel:
                 _tunnels.Invalidate();
                 break;
         }
@@ -214,7 +214,6 @@ public sealed class KeyService
     public void Advance()
     {
         _steps.Advance();
-        _tunnels.Advance();
         if (IsMember)
         {
             Publish();

@@ -87,15 +87,8 @@ internal sealed class Restrictions(MeshContext context, KeyMembers members, KeyH
 
     private bool HasLockedOut(NodeId member, NodeId host) =>
         Admissions.Of(member)?.LockedOut.Contains(host) == true
-        || context.Replicas.Log(member)?.Value(RecordKey.RemovalSeen(host)) is not null
-        || IsReachableEarlierVersion(member);
+        || context.Replicas.Log(member)?.Value(RecordKey.RemovalSeen(host)) is not null;
 
     private bool HasRevoked(NodeId member, string id) =>
-        Admissions.Of(member)?.Revoked.Contains(id) == true || IsReachableEarlierVersion(member);
-
-    /// <summary>
-    /// An earlier version repeats nothing, but gets every record within seconds while it is reachable.
-    /// </summary>
-    private bool IsReachableEarlierVersion(NodeId member) =>
-        !members.IsCurrentRevision(member) && members.Reachable.Contains(member);
+        Admissions.Of(member)?.Revoked.Contains(id) == true;
 }

@@ -88,11 +88,6 @@ internal sealed class TokenService(MeshContext context, KeyService keys, KeyPair
         {
             context.Outbox.Reply(request, keys.Report());
         }
-        else if (context.Table.Nodes.Values.FirstOrDefault(node => node.Revision < ProtocolRevision.Sites) is { } old)
-        {
-            context.Outbox.Refuse(
-                request, $"{old.Name} runs meshnet {old.Version}, which does not know tokens that only admit: upgrade it or remove it, then try again", RefusalCode.NotReady);
-        }
         else if (keys.ReasonNotToRotate() is { } reason)
         {
             context.Outbox.Refuse(request, reason, RefusalCode.NotReady);

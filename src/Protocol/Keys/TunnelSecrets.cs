@@ -6,17 +6,9 @@ namespace MeshNet.Protocol.Keys;
 /// Chooses the secret behind WireGuard's preshared key for each peer. A host whose daemon is down cannot change its
 /// end, so the secret must not follow the mesh's key (I3, ADR 106).
 /// </summary>
-internal sealed class TunnelSecrets(
-    MeshContext context, KeyState keys, KeyMembers members, KeyHolders holders, ReadBucket read)
+internal sealed class TunnelSecrets(MeshContext context, KeyState keys, KeyMembers members, KeyHolders holders)
 {
     private readonly Dictionary<NodeId, ClusterSecret> _pairSecrets = [];
-
-    /// <summary>The members that have not been reachable since this host's upgrade, and may not know of it.</summary>
-    private readonly SortedSet<NodeId> _unaware = [.. KeyRows.ReadUnaware(read)];
-
-    /// <summary>An earlier version ran last. This run has not rewritten the node record yet.</summary>
-    private bool _wasUpgraded = context.Journal.Value(RecordKey.Node) is { } stored
-        && NodeRecord.Decode(stored).Revision < ProtocolRevision.PairKeys;
 
     private ImmutableSortedDictionary<NodeId, ClusterSecret> _current =
         ImmutableSortedDictionary<NodeId, ClusterSecret>.Empty;
@@ -37,32 +29,8 @@ internal sealed class TunnelSecrets(
         }
     }
 
-    /// <summary>A key, or a host's key, node or tunnel record has changed.</summary>
+    /// <summary>A key, or a host's key or tunnel record has changed.</summary>
     public void Invalidate() => _isStale = true;
-
-    public void Advance()
-    {
-        if (_wasUpgraded)
-        {
-            _wasUpgraded = false;
-            _unaware.UnionWith(members.All.Where(member => member != context.Self));
-            StoreUnaware();
-        }
-
-        if (_unaware.Count > 0 && _unaware.Overlaps(members.Reachable))
-        {
-            _unaware.ExceptWith(members.Reachable);
-            _unaware.IntersectWith(members.All);
-            StoreUnaware();
-        }
-    }
-
-    private void StoreUnaware()
-    {
-        StoreWrite row = KeyRows.ToUnawareRow(_unaware);
-        context.Outbox.WriteForHost(row.Bucket, row.Key, row.Value);
-        Invalidate();
-    }
 
     private void Refresh()
     {
@@ -84,22 +52,11 @@ internal sealed class TunnelSecrets(
         }
     }
 
-    private ClusterSecret Choose(NodeId peer)
-    {
-        if (holders.IsShutOut(peer) || members.Record(peer) is not { } record)
-        {
-            // The tunnel works only if the peer has the mesh's key.
-            return keys.Secret;
-        }
-
-        if (members.IsCurrentRevision(peer) && !_unaware.Contains(peer) && members.Known.Of(peer) is { } publicKey)
-        {
-            return PairSecret(peer, publicKey);
-        }
-
-        // The peer's kernel has the mesh key that the peer's daemon used last.
-        return keys.Ring.Find(record.Primary.Fingerprint)?.Secret ?? keys.Secret;
-    }
+    /// <summary>The tunnel of a peer that is shut out, or not known yet, works only if it has the mesh's key.</summary>
+    private ClusterSecret Choose(NodeId peer) =>
+        !holders.IsShutOut(peer) && members.Record(peer) is not null && members.Known.Of(peer) is { } publicKey
+            ? PairSecret(peer, publicKey)
+            : keys.Secret;
 
     private ClusterSecret PairSecret(NodeId peer, PublicKey publicKey)
     {

@@ -34,10 +34,7 @@ internal sealed class AskService(MeshContext context, AddressService addresses)
         {
             AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
             allocator.KeepFixed(network.Uses);
-
-            // A host with an earlier version knows only the first subnet.
-            BlockAsk understood = ask.Wanted is null && ask.Within.IsEmpty && !network.Record.Further.IsEmpty ? ask with { Within = [network.Record.Subnet] } : ask;
-            _donor.Receive(from, understood, network.Record.Subnet.Size, block => addresses.DescribeUse(network.Id, block.Start), allocator);
+            _donor.Receive(from, ask, network.Record.Subnet.Size, block => addresses.DescribeUse(network.Id, block.Start), allocator);
         }
     }
 

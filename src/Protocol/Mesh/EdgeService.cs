@@ -59,9 +59,7 @@ internal sealed class EdgeService(MeshContext context)
     public bool IsUnaware(NodeId host, EdgeRecord removed)
     {
         byte[]? theirs = context.Replicas.Log(host)?.Value(removed.LogKey);
-        return theirs is null
-            ? EdgeMembers.KnowsEdges(context.Table.Nodes.GetValueOrDefault(host))
-            : removed.Supersedes(EdgeRecord.Decode(theirs));
+        return theirs is null || removed.Supersedes(EdgeRecord.Decode(theirs));
     }
 
     public void Request(long request, IEdgeRequest asked, MeshView view)

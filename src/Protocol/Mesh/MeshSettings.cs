@@ -56,8 +56,8 @@ public sealed record MeshSettings
     /// <summary>How often the voter with the lowest id checks whether voters must be added or released.</summary>
     public TimeSpan EpochInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A mesh that this node founds has tokens that only admit, and locks removed hosts out. Otherwise it is like one that version 0.2.0 founded.</summary>
-    public bool FoundsWithLockout { get; init; }
+    /// <summary>Only the tests of <c>token upgrade</c> turn this off, to found a mesh whose token is its key.</summary>
+    public bool FoundsWithLockout { get; init; } = true;
 
     /// <summary>How long a removed node waits between deleting its endpoints and logging its withdrawal, for the kernel to follow.</summary>
     public TimeSpan WithdrawalTime { get; init; } = TimeSpan.FromSeconds(2);

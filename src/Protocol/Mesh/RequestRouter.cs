@@ -8,7 +8,7 @@ internal sealed class RequestRouter(
     MeshContext context, MeshServices services, Func<HostStanding> standing, ViewBuilder views,
     Func<bool> isAwaitingEcho)
 {
-    /// <summary>An earlier version never publishes a tunnel record.</summary>
+    /// <summary>How long a request waits in the cases of <see cref="WaitsBriefly"/>.</summary>
     private static readonly TimeSpan BriefTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>How long one of the engine's creations waits for another, which Docker may have given up.</summary>
@@ -138,7 +138,7 @@ internal sealed class RequestRouter(
     };
 
     /// <summary>
-    /// Whether only tunnel records are missing, or the end of another creation in the engine.
+    /// Whether only this host's tunnel record is missing, or the end of another creation in the engine.
     /// On timeout the request still runs, and reports the reason if it fails.
     /// </summary>
     private bool WaitsBriefly(IMeshRequest asked) => !isAwaitingEcho() && !services.Join.IsPending && asked switch

@@ -32,7 +32,6 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
         _choices.Where(choice => choice.Current is { } link
                 && (!link.Remote.Equals(choice.Member.Address) || (!context.IsOpen && (link.IsPlain || choice.Member.IsOutboundOnly))))
             .Select(choice => KeyValuePair.Create(choice.Member.Id, choice.Current!))
-            .Concat(context.IsOpen ? [] : Peers.Values.Where(IsEarlierNeighbour).Select(peer => KeyValuePair.Create(peer.Id, peer.KnownLink!)))
             .ToImmutableSortedDictionary();
 
     private SortedDictionary<NodeId, PeerState> Peers => context.Probes.Peers;
@@ -55,7 +54,7 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
 
     public void DialledBy(Member member)
     {
-        if (KnownLinkOf(member.Id)?.Remote.Equals(member.Address) != true && (context.IsOpen || member.Reach is null))
+        if (KnownLinkOf(member.Id)?.Remote.Equals(member.Address) != true && context.IsOpen)
         {
             context.Probes.StateOf(member.Id).KnownLink = new(context.Self.Address.Address, member.Address, IsPlain: true);
         }
@@ -267,9 +266,4 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
         return context.IsOpen ? isAdvertised || isPrivate
             : context.Underlay.IsOnLink(address) || ((isPrivate || isKnown) && context.Inbound != Inbound.Filtered && ack.Inbound != Inbound.Filtered);
     }
-
-    /// <summary>A host of an earlier version answers no link probe, so only its own probes show that it reaches this host.</summary>
-    private bool IsEarlierNeighbour(PeerState peer) =>
-        peer.KnownLink is { IsPlain: true } link && context.Members.GetValueOrDefault(peer.Id) is { Reach: null } member && member.Address.Equals(link.Remote)
-        && (context.Inbound != Inbound.Filtered || context.Underlay.IsOnLink(link.Remote.Address));
 }

@@ -7,17 +7,8 @@ public static class PathProblems
     {
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
-        Help = "The two hosts must use WireGuard, and neither a tunnel between them nor a relay works. Nothing is sent in clear instead. See "
-            + "/usr/share/doc/meshnet/docs/guides/nat.md.",
-    };
-
-    public static readonly ProblemType<(string host, string others)> EarlierVersion = new(
-        "host-lacks-nat-traversal", Severity.Warning, "{host} runs an earlier version of MeshNet, which cannot reach {others} behind NAT: update it",
-        Remedy.Inspect("meshnet node ls"))
-    {
-        Delay = TimeSpan.FromSeconds(10),
-        MessageHasAdvice = true,
-        Help = "The old host keeps working with the hosts that it reaches directly.",
+        Help = "The two hosts must use WireGuard, and neither a tunnel between them nor a relay works. Nothing is sent in clear instead. "
+            + "A host with a version before 0.6.0 has no path at all. See /usr/share/doc/meshnet/docs/guides/nat.md.",
     };
 
     public static readonly ProblemType<string> PathMtuUnknown = new(
@@ -37,17 +28,10 @@ public static class PathProblems
     public static IEnumerable<Problem> Of(MeshView view, PathsStatus status, ImmutableSortedSet<NodeId> silent)
     {
         HostPaths paths = new(view);
-        IEnumerable<Problem> missing =
+        return
             from peer in status.Peers
-            where peer.Value.Kind == PathKind.None && paths.Traverses(peer.Key) && !silent.Contains(peer.Key)
+            where peer.Value.Kind == PathKind.None && (paths.IsTooOld(peer.Key) || !silent.Contains(peer.Key))
             let name = view.Nodes[peer.Key].Name
             select NoPath.Raise(name, (host: name, reason: peer.Value.Error));
-        IEnumerable<Problem> earlier =
-            from host in view.Nodes
-            where !paths.Traverses(host.Key)
-            let others = view.Nodes.Where(other => other.Key != host.Key && !paths.IsPlain(other.Key, host.Key)).Select(other => other.Value.Name).ToArray()
-            where others.Length > 0
-            select EarlierVersion.Raise(host.Value.Name, (host: host.Value.Name, others: Printable.List([.. others.Order(StringComparer.Ordinal)])));
-        return missing.Concat(earlier).Concat(PrivacyProblems.OfRelays(view, status));
     }
 }

@@ -49,7 +49,7 @@ internal sealed class PathSummaries(ProbeContext context, TunnelProbes tunnels)
             VxlanRoute.Plain plain => new(underlay?.IsOnLink(plain.Vtep) == true ? PathKind.Lan : PathKind.Direct, IsTunnelled: false) { Address = plain.Vtep },
             VxlanRoute.None none => new(PathKind.None, IsTunnelled: false) { Error = none.Reason },
             _ when path is not { InUse.IsUp: true } => new(PathKind.None, IsTunnelled: true) { Error = ErrorOf(peer, candidates) + candidates.Paths.ClearTextAdvice(peer) },
-            _ when path is { Relay: not null, Inner.HasFailed: true } && candidates.Paths.HasInnerTunnel(peer) => new(PathKind.None, IsTunnelled: true)
+            _ when path is { Relay: not null, Inner.HasFailed: true } => new(PathKind.None, IsTunnelled: true)
             {
                 Error = $"a relay reaches {candidates.View.Nodes[peer].Name}, but the inner tunnel through it does not answer: see 'meshnet status' there, and look on both "
                     + "hosts and the relay for rules that are not MeshNet's, with 'nsenter --net=/run/meshnet/netns/mnwg0 nft list ruleset'",

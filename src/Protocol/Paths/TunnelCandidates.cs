@@ -68,7 +68,8 @@ internal sealed class TunnelCandidates(MeshView view)
     public IPEndPoint? NearEndpointOf(NodeId peer) =>
         Paths.IsNear(view.Self, peer) ? new(Paths.AddressOf(peer, view.Self)!, view.Tunnels[peer].Port) : null;
 
-    public bool MayRelay(NodeId host) => host != view.Self && Paths.Traverses(host) && KeyOf(host) is not null && Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: true };
+    public bool MayRelay(NodeId host) => host != view.Self && view.Nodes.GetValueOrDefault(host) is { IsTooOld: false }
+        && KeyOf(host) is not null && Paths.RecordOf(host) is { Inbound: Inbound.Open, Relays: true };
 
     /// <summary>The hosts that would forward to a peer.</summary>
     public IEnumerable<NodeId> RelaysTo(NodeId peer) =>

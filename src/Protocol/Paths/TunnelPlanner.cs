@@ -25,8 +25,9 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
             return null;
         }
 
-        NodeId[] hosts = [.. view.Nodes.Keys.Where(host => host != view.Self && KeyOf(host) is not null)];
-        SortedSet<NodeId> addressed = isTunnelled ? [.. hosts.Where(_paths.Traverses)] : [];
+        NodeId[] hosts =
+            [.. view.Nodes.Keys.Where(host => host != view.Self && !_paths.IsTooOld(host) && KeyOf(host) is not null)];
+        SortedSet<NodeId> addressed = isTunnelled ? [.. hosts] : [];
         ILookup<NodeId, IPAddress> allowed = TunnelAddressesByPeer(addressed);
         IEnumerable<WireGuardPeer> peers = hosts.Select(host => PeerOf(host, allowed[host]));
         return new(Vtep, port, Mtu, [.. peers.Where(peer => !peer.Allowed.IsEmpty)])
@@ -110,13 +111,12 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
             Relayed =
             [
                 .. from host in hosts
-                   where ChoiceOf(host).Relay is not null && _paths.HasInnerTunnel(host)
+                   where ChoiceOf(host).Relay is not null
                    select (_paths.AddressesOf(host).Destination, InnerTunnelPlan.MtuInside(MtuTo(host))),
             ],
         };
     }
 
-    /// <summary>A host of 0.2.0 is a peer too: after a downgrade, it goes on sending by its inner tunnel.</summary>
     private WireGuardPeer InnerPeerOf(NodeId host, ushort ownPort)
     {
         TunnelAddresses addresses = _paths.AddressesOf(host);
@@ -128,7 +128,7 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
         };
 
         // The session begins when a path comes up, and is kept alive, so that a move to a relay needs no handshake.
-        return ChoiceOf(host).ConnectedAt is { } at && _paths.HasInnerTunnel(host)
+        return ChoiceOf(host).ConnectedAt is { } at
             ? peer with { Dial = new(peer.Endpoint, at), Keepalive = WireGuardPeer.NatKeepalive }
             : peer;
     }

@@ -36,11 +36,11 @@ public sealed class PortTable
         IEnumerable<PortClaim> forwarded =
             from route in routes
             let targets = route.Entries.SelectMany(entry => entry.Targets.Concat(entry.Ipv6Targets))
-            select new PortClaim(PortUse.Forwarded, route.Ports, null, RespondersOf(route, targets));
+            select new PortClaim(PortUse.Forwarded, route.Ports, null, RespondersOf(targets));
         IEnumerable<PortClaim> open =
             from route in routes
             where route.Exclusion is null
-            let responders = RespondersOf(route, route.Targets.Concat(route.Ipv6Targets))
+            let responders = RespondersOf(route.Targets.Concat(route.Ipv6Targets))
             from address in addresses.DefaultIfEmpty()
             select new PortClaim(PortUse.Ingress, route.Ports, address, responders) { Except = route.Taken };
         return new([.. Claims.Where(claim => claim.Use == PortUse.Published), .. forwarded, .. open]);
@@ -60,19 +60,7 @@ public sealed class PortTable
         return owner != former.OwnerOf(protocol, address, port) && owner?.Responders.Contains(responder) != true;
     }
 
-    /// <summary>
-    /// A proxied target is left out, so that the claim changes when the kernel takes over from the proxy. A flow that
-    /// reaches a target by its ingress link, as after an upgrade from 0.4.0, stays.
-    /// </summary>
-    private static ValueArray<IPAddress> RespondersOf(IngressRoute route, IEnumerable<IngressTarget> targets)
-    {
-        IEnumerable<IngressTarget> translated = targets.Where(target => !target.IsProxied);
-        IPAddress[] addresses = [.. translated.Select(target => target.Address).Distinct()];
-        IEnumerable<IPAddress> onLinks = route.Containers
-            .Where(container => container.Addresses.Intersect(addresses).Any())
-            .Select(container => container.OnLink)
-            .OfType<IPAddress>()
-            .SelectMany(onLink => new[] { onLink, TransitPlan.Ipv6Of(onLink) });
-        return [.. addresses, .. onLinks];
-    }
+    /// <summary>A proxied target is left out, so that the claim changes when the kernel takes over.</summary>
+    private static ValueArray<IPAddress> RespondersOf(IEnumerable<IngressTarget> targets) =>
+        [.. targets.Where(target => !target.IsProxied).Select(target => target.Address).Distinct()];
 }

@@ -37,12 +37,12 @@ public sealed class DirectModeTests : ActorTestKit
     }
 
     [Fact]
-    public void A_host_of_an_earlier_version_is_reached_through_vxlan()
+    public void A_host_without_a_MAC_is_reached_through_vxlan()
     {
         DirectPeer peer = Plan(Direct.WithNode(2)).Direct!.Peers[0];
 
         Assert.False(peer.IsReached);
-        Assert.Contains("an earlier version", peer.Error, StringComparison.Ordinal);
+        Assert.Contains("has not announced its MAC", peer.Error, StringComparison.Ordinal);
     }
 
     [Fact]

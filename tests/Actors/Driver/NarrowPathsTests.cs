@@ -31,15 +31,6 @@ public sealed class NarrowPathsTests
     }
 
     [Fact]
-    public void A_host_of_an_earlier_version_brings_back_the_smallest_MTU_on_all_paths()
-    {
-        MeshView view = View([1500, 1500, 1400, 1500]);
-        view = view with { Nodes = view.Nodes.SetItem(Mesh.Node(4), view.Nodes[Mesh.Node(4)] with { PathMtus = null }) };
-
-        Assert.Equal((1350, "192.0.2.2 1400, 192.0.2.3 1400, 192.0.2.4 1400"), (Mtu(view), Routes(view)));
-    }
-
-    [Fact]
     public void An_IPv6_underlay_and_direct_mode_keep_the_smallest_MTU()
     {
         MeshView view = View([1500, 1500, 1400], prefix: "2001:db8::");

@@ -55,7 +55,7 @@ public sealed class OverlayChangeTests
     public void Another_mtu_or_vtep_of_our_own_needs_a_look_at_the_devices()
     {
         Assert.True(IsStructural(Start, Start.WithNode(1, "192.0.2.111")));
-        Assert.True(IsStructural(Start, Start.WithNode(1, mtu: 1400)));
+        Assert.True(IsStructural(Start, Start.WithNode(1, mtu: 1400).WithNode(2, mtu: 1400)));
         Assert.True(IsStructural(Start with { IsSynced = false }, Start));
         Assert.False(IsStructural(Start, Start.WithEndpoint(5, owner: 2)));
     }

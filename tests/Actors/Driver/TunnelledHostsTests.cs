@@ -89,11 +89,8 @@ public sealed class TunnelledHostsTests
     {
         MeshView view = Mesh.OfNodes(4).WithDemo(0).View();
         MeasuredMtus measured = MeasuredMtus.Of(int.MaxValue, new Dictionary<NodeId, int> { [Mesh.Node(narrowTo)] = 1360 });
-        view = With(With(view, 3, PathsRecord.Decode((s_translated with { TunnelMtus = measured }).Encode())), 4, s_translated) with
-        {
-            Self = Mesh.Node(self),
-            Nodes = view.Nodes.ToImmutableSortedDictionary(node => node.Key, node => node.Value with { Revision = ProtocolRevision.NatTraversal }),
-        };
+        view = With(With(view, 3, PathsRecord.Decode((s_translated with { TunnelMtus = measured }).Encode())), 4, s_translated);
+        view = view with { Self = Mesh.Node(self) };
 
         ImmutableSortedDictionary<NodeId, int> narrow = new MeshMtus(view).NarrowPeers();
 
@@ -113,11 +110,9 @@ public sealed class TunnelledHostsTests
             s_translated with { Links = s_translated.Links.Add(Mesh.Node(peer), new(from, new(to, 7946), true)) };
     }
 
-    private static MeshView View(params string[] options)
-    {
-        MeshView view = Mesh.OfNodes(2).WithNode(3, $"{s_shared}", mtu: 1400).WithMacs().WithDemo(0, options).WithEndpoint(2, owner: 2).WithEndpoint(3, owner: 3).View();
-        return view with { Nodes = view.Nodes.ToImmutableSortedDictionary(node => node.Key, node => node.Value with { Revision = ProtocolRevision.NatTraversal }) };
-    }
+    private static MeshView View(params string[] options) =>
+        Mesh.OfNodes(2).WithNode(3, $"{s_shared}", mtu: 1400).WithMacs().WithDemo(0, options)
+            .WithEndpoint(2, owner: 2).WithEndpoint(3, owner: 3).View();
 
     private static MeshView With(MeshView view, int node, PathsRecord record) => view with { Paths = view.Paths.SetItem(Mesh.Node(node), record) };
 

@@ -21,7 +21,7 @@ public sealed class SealingFuzzTests
         SortedSet<DropReason> reasons = [];
         foreach (Random random in Fuzz.Rounds())
         {
-            byte[] packet = sealer.Seal(kind, Message, isSynthetic: random.Next(2) == 0);
+            byte[] packet = sealer.Seal(kind, Message);
             byte[] damaged = random.Next(4) switch
             {
                 0 => Fuzz.Noise(random, 200),

@@ -35,14 +35,12 @@ public sealed class SealingTests : IDisposable
     public void The_message_cannot_be_read_in_the_packet() =>
         Assert.Equal(-1, _sealer.Seal(PacketKind.Datagram, Message).AsSpan().IndexOf(Message));
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Changing_any_bit_of_a_packet_makes_it_unopenable(bool isSynthetic)
+    [Fact]
+    public void Changing_any_bit_of_a_packet_makes_it_unopenable()
     {
-        for (int bit = 0; bit < PacketSealer.SealedLength(Message.Length, isSynthetic) * 8; bit++)
+        for (int bit = 0; bit < PacketSealer.SealedLength(Message.Length) * 8; bit++)
         {
-            byte[] packet = _sealer.Seal(PacketKind.Datagram, Message, isSynthetic);
+            byte[] packet = _sealer.Seal(PacketKind.Datagram, Message);
             packet[bit / 8] ^= (byte)(1 << (bit % 8));
             Assert.NotNull(_opener.Open(PacketKind.Datagram, packet).Dropped);
         }
@@ -137,7 +135,7 @@ public sealed class SealingTests : IDisposable
         byte[] generation = _sealer.Seal(PacketKind.Datagram, Message);
         generation[2] = 1;
 
-        Assert.Equal(DropReason.Truncated, _opener.Open(PacketKind.Datagram, version.AsSpan(0, PacketSealer.SealedLength(0) - 1)).Dropped);
+        Assert.Equal(DropReason.Truncated, _opener.Open(PacketKind.Datagram, generation.AsSpan(0, PacketSealer.SealedLength(0) - 1)).Dropped);
         Assert.Equal(DropReason.Truncated, _opener.Open(PacketKind.Datagram, []).Dropped);
         Assert.Equal(DropReason.UnknownVersion, _opener.Open(PacketKind.Datagram, version).Dropped);
         Assert.Equal(DropReason.UnknownKey, _opener.Open(PacketKind.Datagram, generation).Dropped);

@@ -57,11 +57,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
     }
 
     [Fact]
-    public void A_mesh_with_an_earlier_version_is_sent_what_that_can_open() =>
-        Assert.Equal(PacketHeader.Version, Send(Start(1, ProtocolRevision.HostMac), new ProbeNack(0))[0]);
-
-    [Fact]
-    public void An_earlier_version_without_a_record_yet_is_sent_packets_that_it_can_decrypt()
+    public void The_counter_nonce_of_a_joiner_of_the_last_release_is_read_and_not_copied()
     {
         Host host = Start(1);
         byte[] plain = MessageCodec.Encode(new ProbeNack(0));
@@ -75,7 +71,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
         Deliver(host, [.. header, .. body, .. tag]);
 
         ExpectMsg<Received>();
-        Assert.Equal(PacketHeader.Version, Send(host, new ProbeNack(0))[0]);
+        Assert.Equal(PacketHeader.SyntheticVersion, Send(host, new ProbeNack(0))[0]);
     }
 
     protected override void Dispose(bool disposing)
@@ -84,7 +80,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
         _sessions.ForEach(session => session.Dispose());
     }
 
-    private Host Start(uint number, ProtocolRevision revision = ProtocolRevision.SyntheticNonces)
+    private Host Start(uint number)
     {
         FakePacketNetwork network = new();
         TransportSession session = new(new TransportSettings(new ClusterId(9), new Keyring(Secret), new NodeId(number), StartNonce: number, Port: 7946));
@@ -95,7 +91,7 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
         host.Actor.Tell(new MeshView(
             1,
             new NodeId(number),
-            nodes.ToImmutableSortedDictionary(node => node, _ => new NodeRecord("host", Address.Address, 1500, "1") { Revision = revision }),
+            nodes.ToImmutableSortedDictionary(node => node, _ => new NodeRecord("host", Address.Address, 1500, "1")),
             ImmutableSortedDictionary<NetworkId, NetworkView>.Empty,
             ImmutableSortedDictionary<string, NetworkId>.Empty,
             []));

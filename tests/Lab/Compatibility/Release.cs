@@ -6,18 +6,6 @@ internal sealed record Release(string Commit, string Version)
     /// <summary>Where upgrade tests start.</summary>
     public static Release Last { get; } = new("515e6b9b", "0.6.0");
 
-    /// <summary>It has neither edges nor single-interface networks, and its ingress enters by mni0.</summary>
-    public static Release Fourth { get; } = new("2e9725ac", "0.4.0");
-
-    /// <summary>Its ingress enters by the gateway bridge, and has a routing rule for each host.</summary>
-    public static Release Third { get; } = new("69ac2196", "0.3.0");
-
-    /// <summary>Its token is the mesh's key, its public paths are in clear, and its ingress hides the client.</summary>
-    public static Release Second { get; } = new("384aca21", "0.2.0");
-
-    /// <summary>It has neither NAT traversal nor an MTU for each path.</summary>
-    public static Release First { get; } = new("4fdc1cb4", "0.1.0");
-
     public async Task Install(DockerLab lab)
     {
         string built = (await Command.Run(Path.Combine(DockerLab.RepositoryRoot(), "tests", "Compatibility", "release"), [Commit], TimeSpan.FromMinutes(15))).Output;

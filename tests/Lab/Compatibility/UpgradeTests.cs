@@ -3,7 +3,7 @@ using MeshNet.Lab.Tests.Oracle;
 
 namespace MeshNet.Lab.Tests.Compatibility;
 
-/// <summary>A mesh of an earlier release is upgraded one host after the other, while its containers talk.</summary>
+/// <summary>A mesh of the last release is upgraded one host after the other, while its containers talk.</summary>
 [Trait("Category", "Lab")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
@@ -26,20 +26,9 @@ public sealed class UpgradeTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync();
 
     [LongFact]
-    public Task A_rolling_upgrade_and_a_downgrade_lose_no_packet_and_no_state() =>
-        UpgradeFrom(Release.Last, releaseKeepsClient: true);
-
-    [LongFact]
-    public Task An_upgrade_can_skip_a_release() => UpgradeFrom(Release.Fourth, releaseKeepsClient: true);
-
-    [LongFact]
-    public Task An_upgrade_can_skip_two_releases() => UpgradeFrom(Release.Third, releaseKeepsClient: true);
-
-    [LongFact]
-    public Task An_upgrade_can_skip_several_releases() => UpgradeFrom(Release.Second, releaseKeepsClient: false);
-
-    private async Task UpgradeFrom(Release release, bool releaseKeepsClient)
+    public async Task A_rolling_upgrade_and_a_downgrade_lose_no_packet_and_no_state()
     {
+        Release release = Release.Last;
         await FoundMeshOf(release);
         _ = (await Hosts[0].CreateNetwork("demo")).Output;
         foreach (LabHost host in Hosts)
@@ -56,25 +45,25 @@ public sealed class UpgradeTests : IAsyncLifetime
                 "run", "-d", "--name", $"web{host.Number}", "--network", "demo", "--label", $"meshnet.ingress={ports}", "lab", "sh", "-ec", ShowClient)).Output;
         }
 
-        await Hops(Hosts[0], Hosts[1], releaseKeepsClient);
+        await Hops(Hosts[0], Hosts[1]);
         using IngressFlows direct = await IngressFlows.Open(_lab, Hosts[1], Hosts[1], "web2", 9002);
-        using IngressFlows forwarded = await IngressFlows.Open(_lab, Hosts[releaseKeepsClient ? 1 : 0], Hosts[0], "web1", 9001);
+        using IngressFlows forwarded = await IngressFlows.Open(_lab, Hosts[1], Hosts[0], "web1", 9001);
         await using PingStream first = await Ping(Hosts[0], Hosts[1]), second = await Ping(Hosts[1], Hosts[2]);
         await Switch(Hosts[0], toRelease: false);
         string[] versions = [.. JsonNode.Parse((await Hosts[0].MeshNet("node", "ls", "--json")).Output)!.AsArray().Select(row => $"{row!["Version"]}".Split('+')[0]).Distinct()];
         Assert.Equal([release.Version, (await Hosts[0].MeshNet("--version")).Output.Split('+')[0]], versions.Order(StringComparer.Ordinal));
         await WorkTogether(Hosts[0], Hosts[1]);
-        await Hops(Hosts[0], Hosts[1], releaseKeepsClient);
+        await Hops(Hosts[0], Hosts[1]);
         await Switch(Hosts[1], toRelease: false);
-        await Hops(Hosts[0], Hosts[1], keepClient: true);
-        await Hops(Hosts[1], Hosts[2], releaseKeepsClient);
+        await Hops(Hosts[0], Hosts[1]);
+        await Hops(Hosts[1], Hosts[2]);
         await Switch(Hosts[2], toRelease: false);
         await direct.Carry();
         await forwarded.Carry();
         Assert.Equal(3, (await Hosts[0].Exec("ip", "rule")).Lines.Length);
         await Switch(Hosts[1], toRelease: true);
         await WorkTogether(Hosts[1], Hosts[2]);
-        await Hops(Hosts[1], Hosts[2], releaseKeepsClient);
+        await Hops(Hosts[1], Hosts[2]);
         await Switch(Hosts[1], toRelease: false);
 
         await first.LostNothing($"an upgrade from {release.Version}");
@@ -93,15 +82,14 @@ public sealed class UpgradeTests : IAsyncLifetime
     private static Task<string> Reaches(LabHost host, string container, string name) => Eventually.Prints(
         $"{container} reaches {name}", () => host.In(container, "ping", "-c", "1", "-W", "1", name), _ => true, TimeSpan.FromSeconds(30));
 
-    /// <summary>Each host forwards a client to the other's container, which sees the client or else the forwarding host.</summary>
-    private async Task Hops(LabHost one, LabHost other, bool keepClient)
+    /// <summary>Each host forwards a client to the other's container, which sees the client.</summary>
+    private async Task Hops(LabHost one, LabHost other)
     {
         foreach ((LabHost entry, LabHost server) in new[] { (one, other), (other, one) })
         {
-            string client = keepClient ? Outside : entry.Address;
             await Eventually.Prints(
-                $"through {entry.Name}, web{server.Number} sees {client}",
-                () => _lab.Outside("curl", "-sS", "-m", "2", $"http://{entry.Address}:800{server.Number}/cgi-bin/client"), seen => seen == client, TimeSpan.FromSeconds(30));
+                $"through {entry.Name}, web{server.Number} sees {Outside}",
+                () => _lab.Outside("curl", "-sS", "-m", "2", $"http://{entry.Address}:800{server.Number}/cgi-bin/client"), seen => seen == Outside, TimeSpan.FromSeconds(30));
         }
     }
 

@@ -17,8 +17,8 @@ public sealed class MeshWideTests(DockerLab lab) : LabTest(lab)
         _ = (await Signal("STOP")).Output;
         try
         {
-            CommandResult said = await Node1.MeshNet("status", "--all", "--patience", "1s");
-            Figures.Print($"status --all --patience 1s with one host cut off and one frozen: {Figures.Milliseconds(said.Took)}");
+            CommandResult said = await Node1.MeshNet("status", "--all", "--timeout", "1s");
+            Figures.Print($"status --all --timeout 1s with one host cut off and one frozen: {Figures.Milliseconds(said.Took)}");
             said.Complains($"no answer from {Node2.Name}, {Node3.Name}");
             Assert.Contains($"{Node1.Name}: ready", said.Stdout);
         }
@@ -43,7 +43,7 @@ public sealed class MeshWideTests(DockerLab lab) : LabTest(lab)
             Stopwatch shut = Stopwatch.StartNew();
             while (shut.Elapsed < TimeSpan.FromSeconds(60))
             {
-                (await Node1.MeshNet("status", "--all", "--patience", "1s")).Complains(Node2.Name);
+                (await Node1.MeshNet("status", "--all", "--timeout", "1s")).Complains(Node2.Name);
             }
         }
         finally
@@ -52,7 +52,7 @@ public sealed class MeshWideTests(DockerLab lab) : LabTest(lab)
         }
 
         (_, TimeSpan took) = await Eventually.Becomes(
-            $"{Node2.Name} answers {Node1.Name}", () => Node1.MeshNet("status", "--all", "--patience", "1s"), said => said.Ok, TimeSpan.FromSeconds(10));
+            $"{Node2.Name} answers {Node1.Name}", () => Node1.MeshNet("status", "--all", "--timeout", "1s"), said => said.Ok, TimeSpan.FromSeconds(10));
         Figures.Print($"status --all is whole {Figures.Milliseconds(took)} after a minute in which a host heard nothing of this one");
     }
 

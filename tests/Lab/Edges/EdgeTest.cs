@@ -17,7 +17,8 @@ public abstract class EdgeTest(EdgeSites sites) : NatTest(sites), IClassFixture<
     protected static async Task<string> Shell(LabHost host, string script, string input = "") =>
         (await host.Exec(Command.DefaultTimeout, ["sh", "-ec", script], input)).Output;
 
-    protected async Task AddEdge(string? address = null, int[]? hosts = null)
+    /// <param name="absent">A host whose daemon is stopped while the file is made.</param>
+    protected async Task AddEdge(string? address = null, int? absent = null)
     {
         if (await Server.MeshNet("node", "ls") is { Ok: true })
         {
@@ -27,8 +28,13 @@ public abstract class EdgeTest(EdgeSites sites) : NatTest(sites), IClassFixture<
 
         Afterwards(() => Nat[2].MeshNet("edge", "rm", "cloud"));
         Afterwards(() => Server.Exec("wg-quick", "down", "cloud"));
+        await RunOnAbsent("stop");
         await Install(await Nat[2].MeshNet("edge", "add", "cloud", address ?? Server.Address));
-        await Task.WhenAll((hosts ?? Home).Select(Connects));
+        await RunOnAbsent("start");
+        await Task.WhenAll(Home.Where(host => host != absent).Select(Connects));
+
+        Task RunOnAbsent(string script) =>
+            absent is { } host ? Nat.Run(script, host, LabHost.MeshNetDaemon) : Task.CompletedTask;
     }
 
     protected Task Install(CommandResult printed) => Shell(

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using MeshNet.Lab.Tests.Compatibility;
 using MeshNet.Lab.Tests.Nat;
 
 namespace MeshNet.Lab.Tests.Edges;
@@ -203,36 +202,6 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
             NatLab.Timeout);
         Assert.Contains("connected through an edge", (await standby.MeshNet("trace", "phone", "c4")).Stdout);
         Assert.Contains($"Clients of {standby.Name} that", (await standby.MeshNet("edge", "rm", "cloud")).Output);
-    }
-
-    [LongFact]
-    public async Task A_host_of_the_last_release_serves_through_the_others_until_a_renewal_adds_it()
-    {
-        await Release.Fourth.Install(Nat.Lab);
-        Afterwards(() => StartAs(isRelease: false));
-        await StartAs(isRelease: true);
-        await Says(2, "node ls --json", $"\"{Release.Fourth.Version}");
-        await AddEdge(hosts: [2, 3]);
-        await Serve(4, "site", "ingress=443:80@cloud");
-        await Serves(443, "site");
-
-        await StartAs(isRelease: false);
-        await Says(3, "status", "the file of edge cloud lacks docker-node4");
-        CommandResult renewed = await Nat[3].MeshNet("edge", "renew", "cloud");
-        Assert.DoesNotContain("\nPrivateKey", renewed.Output, StringComparison.Ordinal);
-        await Says(3, "status", "lacks the rules of its newest file");
-        await Serves(443, "site");
-        await Says(3, "trace cloud:443", "it works");
-        await Install(renewed);
-
-        await Task.WhenAll(Home.Select(Connects));
-        await Serves(443, "site");
-
-        async Task StartAs(bool isRelease)
-        {
-            await Nat.Run("stop", 4, LabHost.MeshNetDaemon);
-            await Release.Start(Nat.Lab, Nat[4], isRelease);
-        }
     }
 
     private static async Task CarryDuring(Task work, params IngressFlows[] flows)

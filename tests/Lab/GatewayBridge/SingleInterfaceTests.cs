@@ -1,4 +1,3 @@
-using MeshNet.Lab.Tests.Compatibility;
 using MeshNet.Lab.Tests.Nat;
 
 namespace MeshNet.Lab.Tests;
@@ -159,29 +158,6 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
             """);
 
         Assert.Matches(@"[1-9]\d* packets transmitted, 0 received", report);
-    }
-
-    [LongFact]
-    public async Task A_host_of_the_last_release_has_two_interfaces_and_status_says_so()
-    {
-        await Release.Fourth.Install(Nat.Lab);
-        Afterwards(() => Restart(isRelease: false));
-        await Restart(isRelease: true);
-        await Create("mixed");
-        await Serve(Home, "old", "--network", "mixed", "-l", Nat.IngressOnAllHosts("8030:80"));
-        await Serve(Edge, "new", "--network", "mixed");
-
-        await Nat.Fetches(Edge, "new", "old");
-        await Nat.Fetches(Home, "old", "new");
-        await Answers(8030, "old");
-        Assert.Contains("dev eth1", await Shell(Home, "docker exec old ip route get 203.0.113.10"));
-        await Shows(Edge, "meshnet status", "its containers on network mixed have two interfaces");
-
-        async Task Restart(bool isRelease)
-        {
-            await Nat.Run("stop", Home, "meshnet");
-            await Release.Start(Nat.Lab, Nat[Home], isRelease);
-        }
     }
 
     /// <summary>Docker gives the default route to the network whose name sorts first.</summary>

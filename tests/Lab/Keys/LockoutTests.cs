@@ -80,31 +80,6 @@ public sealed class LockoutTests : IAsyncLifetime
         await Says(First, "3 voters", "node", "ls");
     }
 
-    [LongFact]
-    public async Task A_mesh_of_the_second_release_warns_until_it_is_upgraded_and_then_admits_that_release_by_flag()
-    {
-        await Up();
-        await Release.Second.Install(_lab);
-        await Task.WhenAll(_lab.Hosts.Select(host => Blank(host, isRelease: true)));
-        string line = (await First.MeshNet("init")).Output;
-        await Task.WhenAll(Shell(Second, line), Shell(Stolen, line));
-        await Says(First, "3 voters", "node", "ls");
-        await Restart(First);
-        Assert.Contains((await First.MeshNet("token")).Output, line, StringComparison.Ordinal);
-        await Says(First, "3 voters", "node", "ls");
-        await RemoveStolen();
-        await Says(First, "[removed-host-has-key]", "status");
-        (await First.MeshNet("token", "upgrade")).Complains(Second.Name, Release.Second.Version);
-
-        await Restart(Second);
-        await Eventually.Prints("the upgrade is accepted", () => First.MeshNet("token", "upgrade"), _ => true, Timeout);
-        Assert.DoesNotContain("removed-host-has-key", await First.Status(), StringComparison.Ordinal);
-        await Blank(Stolen, isRelease: true);
-        (await Stolen.Exec("sh", "-c", line)).Complains("token");
-        await Shell(Stolen, (await First.MeshNet("token", "--legacy")).Output);
-        await Says(Second, "3 voters", "node", "ls");
-    }
-
     private static async Task<string> Shell(LabHost host, string script) => (await host.Exec("sh", "-ec", script)).Output;
 
     private static async Task Says(LabHost host, string words, params string[] command) => await Eventually.Becomes(
@@ -165,17 +140,10 @@ public sealed class LockoutTests : IAsyncLifetime
         await Eventually.Prints("it is removed", () => First.MeshNet("node", "rm", Stolen.Name, assertsOff ? "--assert-off" : "--force"), _ => true, Timeout);
     }
 
-    private async Task Restart(LabHost host)
-    {
-        await Stop(host);
-        await Release.Start(_lab, host, isRelease: false);
-        await Says(host, "ready", "status");
-    }
-
-    private async Task Blank(LabHost host, bool isRelease = false)
+    private async Task Blank(LabHost host)
     {
         await Stop(host);
         await Shell(host, "rm -rf /var/lib/meshnet/*");
-        await Release.Start(_lab, host, isRelease);
+        await Release.Start(_lab, host, isRelease: false);
     }
 }

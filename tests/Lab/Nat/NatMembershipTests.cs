@@ -1,4 +1,3 @@
-using MeshNet.Lab.Tests.Compatibility;
 
 namespace MeshNet.Lab.Tests.Nat;
 
@@ -62,24 +61,6 @@ public sealed class NatMembershipTests
         CommandResult joined = await nat[2].Join();
 
         Assert.Contains("wireguard", joined.Stdout + joined.Stderr, StringComparison.OrdinalIgnoreCase);
-    }
-
-    [LongFact]
-    public async Task A_host_of_the_first_release_works_with_the_public_hosts_and_is_named_behind_nat()
-    {
-        await using NatLab nat = new(3, "--site", "home=3");
-        await nat.Lab.InitializeAsync();
-        await Release.First.Install(nat.Lab);
-        _ = (await nat[2].MeshNet("leave")).Output;
-        _ = (await nat[2].MeshNet("reset", "--force")).Output;
-        await Release.Start(nat.Lab, nat[2], isRelease: true);
-        _ = (await nat[2].Join((await nat[1].MeshNet("token", "--legacy")).Output.Split(' ')[1])).Output;
-        await nat.StartServers();
-
-        await nat.Talk(1, 2);
-        await nat.Talk(1, 3);
-        await nat.Sees(3, 2, "without a path", row => row.Path == "none");
-        await Says(nat[3], nat[2].Name, "status");
     }
 
     private static async Task Says(LabHost host, string words, params string[] command) => await Eventually.Becomes(

@@ -79,7 +79,7 @@ public sealed class PublicHostsTests
         await using (PingStream ping = await nat.Ping(1, 2))
         {
             await Upgrade(nat, 1);
-            await Says(nat, "[path-in-clear-to-earlier-version]");
+            await Says(nat, "runs MeshNet 0.6.0, so upgrade it");
             await Upgrade(nat, 2);
             await Says(nat, "UDP port 7949 in to docker-node1");
             await ping.LostNothing("an upgrade while WireGuard's port is closed");

@@ -224,8 +224,7 @@ public static class HostComparison
         string[] bridge = leases.Count > 0 || lingers ? [Gateway] : [];
         string[] tables = [.. bridge.Length > 0 ? [GatewayTable, "bridge meshnet_gwbridge"] : Array.Empty<string>(), .. state.Mesh.HasIngress ? [IngressTable] : Array.Empty<string>(), VxlanTable];
 
-        // The first release does not write these, and leaves them alone after a downgrade.
-        bool isolatesDockerGateway = state.Mesh.Self.Version != "0.1.0" && state.Links.Any(link => link.Name == "docker_gwbridge");
+        bool isolatesDockerGateway = state.Links.Any(link => link.Name == "docker_gwbridge");
         tables = [.. tables, .. isolatesDockerGateway ? s_dockerGatewayTables : state.Tables.Intersect(s_dockerGatewayTables)];
 
         // The first single-interface container with IPv6 adds it, and it stays as long as the bridge.
@@ -234,8 +233,8 @@ public static class HostComparison
         // The first firewall check with a container writes it.
         tables = [.. tables, .. state.Tables.Where(table => table == "ip meshnet_probe")];
 
-        // Whether a host has transit links depends on its peers' versions, and on bridges that other hosts export.
-        string[] transit = [.. ours.Where(name => name == "mnt1" || (name == "mnt0" && (state.Mesh.HasIngress || state.Mesh.Self.Version is "0.1.0" or "0.2.0")))];
+        // Whether a host has transit links depends on its paths, and on bridges that other hosts export.
+        string[] transit = [.. ours.Where(name => name == "mnt1" || (name == "mnt0" && state.Mesh.HasIngress))];
         tables = transit.Length == 0 ? tables : [.. tables, "ip meshnet_transit"];
 
         // These depend on the host's IPv6 forwarding, and on what its containers listen for.
@@ -245,7 +244,7 @@ public static class HostComparison
         tables =
             [.. tables, .. state.Tables.Where(one => one == "inet meshnet_ingress_ranges" && state.Mesh.HasIngress)];
 
-        // Only a container without a bridge, or one that version 0.4.0 attached, has an ingress link.
+        // Only a container without a bridge has an ingress link.
         IEnumerable<string> ingress = state.Containers.Where(one => one.AsksForIngress).Select(one => $"mni{one.Id[..12]}");
         ours = ours.Except(ingress);
         string[] exposed = [.. state.Mesh.Exposed.Select(HostEnd)];

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using MeshNet.Lab.Tests.Compatibility;
 using MeshNet.Lab.Tests.Oracle;
 
 namespace MeshNet.Lab.Tests;
@@ -148,7 +147,7 @@ public sealed class UnderlayTests : IAsyncLifetime
     }
 
     [LongFact]
-    public async Task A_narrow_path_between_two_hosts_limits_only_them_until_a_host_of_the_first_release_is_there()
+    public async Task A_narrow_path_between_two_hosts_limits_only_them()
     {
         await StartOneEach();
         await Task.WhenAll(_lab.Hosts.Select(Serve));
@@ -163,19 +162,6 @@ public sealed class UnderlayTests : IAsyncLifetime
         await Task.WhenAll(HasPathMtu(Node1, Node3, 1400), HasPathMtu(Node3, Node1, 1400));
         await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1350);
         await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1450, 1450);
-
-        await Release.First.Install(_lab);
-        _ = (await _lab.Script("stop", ["2", LabHost.MeshNetDaemon])).Output;
-        await Release.Start(_lab, Node2, isRelease: true);
-        foreach (LabHost host in _lab.Hosts)
-        {
-            await Eventually.Prints($"{host.Name} has the smallest MTU", () => Inside(host, "ip", "route", "show", "dev", "eth0"),
-                text => text.Contains("mtu 1350", StringComparison.Ordinal), Probed);
-        }
-
-        await Carries(Node1, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
-        await Carries(Node1, Node2, await Node2.AddressOf("c2", "demo"), 1350, 1350);
-        await Carries(Node2, Node3, await Node3.AddressOf("c3", "demo"), 1350, 1350);
     }
 
     /// <summary>Anti-entropy repeats a lost change at the same size, so it cannot repair a loss that the size causes.</summary>

@@ -8,15 +8,15 @@ public sealed class SetUserDataTests
 
     /// <summary>The records are those of nft 1.1.3 for a plain key, a plain value, and "typeof ip saddr".</summary>
     [Theory]
-    [InlineData("03080004040000000100", true)]
-    [InlineData("04080004040000000100", true)]
-    [InlineData("0314000407000000010C00040C00000001040B000000", false)]
-    public void Typeof_notes_are_removed_and_only_harmful_ones_make_a_table_differ(string record, bool isHarmful)
+    [InlineData("03080004040000000100")]
+    [InlineData("04080004040000000100")]
+    [InlineData("0314000407000000010C00040C00000001040B000000")]
+    public void Typeof_notes_are_removed_and_make_no_table_differ(string record)
     {
         AttributeTree set = SetWith(ByteOrder + record);
 
         Assert.Equal(ByteOrder, Convert.ToHexString(SetUserData.Portable(set)));
-        Assert.Equal(isHarmful, StructureOf(set) != StructureOf(SetWith(ByteOrder)));
+        Assert.Equal(StructureOf(SetWith(ByteOrder)), StructureOf(set));
     }
 
     [PrivilegedTheory]

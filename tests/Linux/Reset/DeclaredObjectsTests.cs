@@ -2,14 +2,13 @@ using MeshNet.Linux.Bpf;
 using MeshNet.Linux.Bridges;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Tests.Overlay;
-using MeshNet.Linux.Transit;
 
 namespace MeshNet.Linux.Tests.Reset;
 
 public sealed class DeclaredObjectsTests
 {
     [PrivilegedFact]
-    public void Reset_removes_chains_of_both_families_and_the_routing_of_an_earlier_release()
+    public void Reset_removes_chains_of_both_families()
     {
         const string Show = "iptables -S; ip6tables -S; iptables -t raw -S; ip rule; ip -4 route show table all";
         using TwoHosts lab = new();
@@ -20,10 +19,9 @@ public sealed class DeclaredObjectsTests
             iptables -N {BridgeRules.Chain}; iptables -A FORWARD -j {BridgeRules.Chain}
             ip6tables -N {BridgeRules.Chain}; ip6tables -A FORWARD -j {BridgeRules.Chain}
             iptables -t raw -A PREROUTING {BridgeRules.Accept}
-            ip rule add fwmark 0xf0000001 table 0xf0000001
             """);
 
-        Assert.Empty(lab.Reset(0, [.. BridgeObjects.Declare(), .. TransitObjects.Declare()]).Faults);
+        Assert.Empty(lab.Reset(0, [.. BridgeObjects.Declare()]).Faults);
 
         Assert.Equal(before, Shell(Show));
         Assert.DoesNotContain("meshnet_bridges", Shell("nft list tables"), StringComparison.Ordinal);

@@ -34,7 +34,7 @@ public sealed class HostsRoutesTests : IAsyncLifetime
         _hosts.Answers["b"] = null;
         _hosts.Answers["c"] = new HostAnswer(200, "<html>"u8.ToArray());
 
-        string[] lines = (await _client.GetStringAsync("/meshnet/all/networks/x%20y?patience=1.5s&network=a%26b")).Split('\n');
+        string[] lines = (await _client.GetStringAsync("/meshnet/all/networks/x%20y?timeout=1.5s&network=a%26b")).Split('\n');
 
         Assert.Equal("""{"Host":"a","Node":"00000000000000000000000000000001","Status":200,"Answer":{"State":"ready"}}""", lines[0]);
         Assert.Equal("""{"Host":"b","Node":"00000000000000000000000000000002","Error":"b is silent"}""", lines[1]);
@@ -58,8 +58,8 @@ public sealed class HostsRoutesTests : IAsyncLifetime
     [Theory]
     [InlineData("/meshnet/hosts/b/status", HttpStatusCode.GatewayTimeout, "b is silent")]
     [InlineData("/meshnet/all/status?timeout=0s", HttpStatusCode.BadRequest, "the timeout '0s' is out of range")]
-    [InlineData("/meshnet/all/status?patience=2h", HttpStatusCode.BadRequest, "up to 60s")]
-    [InlineData("/meshnet/all/status?patience=soon", HttpStatusCode.BadRequest, "soon")]
+    [InlineData("/meshnet/all/status?timeout=2h", HttpStatusCode.BadRequest, "up to 60s")]
+    [InlineData("/meshnet/all/status?timeout=soon", HttpStatusCode.BadRequest, "soon")]
     public async Task What_cannot_be_done_is_said(string path, HttpStatusCode status, string sentence)
     {
         _hosts.Answers["b"] = null;

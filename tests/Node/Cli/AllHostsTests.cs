@@ -35,15 +35,15 @@ public sealed class AllHostsTests : IDisposable
             ],
             Lines);
         Assert.Equal((1, "meshnet: no answer from c; something is wrong on a, b\n"), (exit, _error.ToString()));
-        Assert.Contains("GET /meshnet/all/status?patience=2000ms", _asked);
+        Assert.Contains("GET /meshnet/all/status?timeout=2000ms", _asked);
     }
 
     [Fact]
     public async Task When_all_answer_and_are_well_the_exit_code_says_so()
     {
-        Assert.Equal(0, await Run("status", [Answer("a", Status()), Answer("b", Status())], "status", "--all", "--patience", "500ms"));
+        Assert.Equal(0, await Run("status", [Answer("a", Status()), Answer("b", Status())], "status", "--all", "--timeout", "500ms"));
         Assert.Equal("", _error.ToString());
-        Assert.Contains("GET /meshnet/all/status?patience=500ms", _asked);
+        Assert.Contains("GET /meshnet/all/status?timeout=500ms", _asked);
     }
 
     [Fact]
@@ -120,21 +120,21 @@ public sealed class AllHostsTests : IDisposable
     {
         Assert.Equal(0, await Run("log-level", [Answer("a", """{"Message":"logs from debug up"}""")], "log-level", "debug", "--all"));
         Assert.Equal(["a: logs from debug up"], Lines);
-        Assert.Contains("""POST /meshnet/all/log-level?patience=2000ms {"Level":"debug"}""", _asked);
+        Assert.Contains("""POST /meshnet/all/log-level?timeout=2000ms {"Level":"debug"}""", _asked);
     }
 
     [Fact]
     public async Task A_daemon_that_stalls_itself_is_not_waited_for()
     {
-        Assert.Equal(1, await Run("another", [], "status", "--all", "--patience", "1ms"));
+        Assert.Equal(1, await Run("another", [], "status", "--all", "--timeout", "1ms"));
         Assert.Equal("meshnet: the daemon of this host timed out while querying the other hosts: see 'meshnet status' and its log\n", _error.ToString());
     }
 
     [Theory]
-    [InlineData("--timeout is '2 h': give a time up to 1m", "status", "--all", "--patience", "2 h")]
-    [InlineData("--timeout is 'soon': give a time up to 1m", "status", "--all", "--patience", "soon")]
+    [InlineData("--timeout is '2 h': give a time up to 1m", "status", "--all", "--timeout", "2 h")]
+    [InlineData("--timeout is 'soon': give a time up to 1m", "status", "--all", "--timeout", "soon")]
     [InlineData("--timeout is 'soon': give a time up to 1m", "node", "ls", "--timeout", "soon")]
-    [InlineData("add --all to query them", "status", "--patience", "2s")]
+    [InlineData("add --all to query them", "status", "--timeout", "2s")]
     [InlineData("name two containers", "trace", "web", "")]
     [InlineData("--gossip-port is for this host only", "doctor", "--all", "--gossip-port", "1")]
     public async Task What_cannot_be_is_refused_with_a_sentence(string says, params string[] command)

@@ -145,11 +145,9 @@ public sealed class SettingsTests : IDisposable
         Assert.ThrowsAny<HoconException>(() => Load(text)).Message,
         StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData("start-timeout")]
-    [InlineData("start-patience")]
-    public void A_timer_may_be_switched_off_without_a_unit(string key) =>
-        Assert.Equal(TimeSpan.Zero, Load($"meshnet.driver.{key} = 0").Driver.StartTimeout);
+    [Fact]
+    public void A_timer_may_be_switched_off_without_a_unit() =>
+        Assert.Equal(TimeSpan.Zero, Load("meshnet.driver.start-timeout = 0").Driver.StartTimeout);
 
     [Fact]
     public void A_token_is_never_printed()

@@ -61,29 +61,6 @@ public sealed class ForwardRulesTests : IDisposable
     }
 
     [PrivilegedFact]
-    public async Task The_jump_of_an_earlier_version_leaves_docker_user_without_the_loss_of_a_packet()
-    {
-        _world.Kernel.Apply(_plan);
-        Shell($"iptables -I DOCKER-USER {Drop}; iptables -I DOCKER-USER {OwnJump}; iptables -D FORWARD {OwnJump}");
-        AssertOpen(8080);
-        using Socket server = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
-        using Socket client = _world.Containers[0].Inside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
-        server.Bind(Any(7000));
-        server.ReceiveTimeout = 10_000;
-
-        Task<KernelResult> upgrade = Task.Run(() => _world.Kernel.Reconcile(_plan));
-        for (int sent = 0; sent < 1_000_000 && !upgrade.IsCompleted; sent++)
-        {
-            client.SendTo([1], new IPEndPoint(OutsideAddress, 7000));
-            Assert.Equal(1, server.Receive(new byte[1]));
-        }
-
-        Assert.True((await upgrade).IsUnchanged);
-        Assert.DoesNotContain("meshnet", _world.Host.Execute("iptables", "-S", "DOCKER-USER"), StringComparison.Ordinal);
-        Assert.True(IsClosed());
-    }
-
-    [PrivilegedFact]
     public void A_docker_that_uses_the_other_backend_is_followed()
     {
         Shell("iptables-legacy -P FORWARD DROP; iptables-legacy -N DOCKER-USER; iptables-legacy -A FORWARD -j DOCKER-USER");

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker.Labels;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using MeshNet.Node.Wiring;
@@ -54,7 +55,7 @@ public sealed class ProblemRegistryTests
 
     [Fact]
     public void Status_prints_a_remedy_that_is_no_command() => Assert.EndsWith(
-        "have two interfaces: upgrade old, and restart those containers",
-        $"{GatewayProblems.OldHost.Raise("old", ("old", "shop"))}",
+        "the sender before it: remove the comma before it, or write 'from:* 443' if you mean everybody",
+        $"{LabelProblems.PortOfSender.Raise("web", ("web", "443"))}",
         StringComparison.Ordinal);
 }

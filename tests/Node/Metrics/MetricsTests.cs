@@ -14,6 +14,7 @@ using MeshNet.Node.Tests.Reference;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Edges;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
@@ -154,11 +155,10 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         {
             Addresses = [new AddressUse("demo", 1, 2, 3, 248)],
         };
-        NodeRecord home = Sites.View.Nodes[Sites.Home.Id] with { Revision = ProtocolRevision.PortOwners };
         AttributesRecord crashes = AttributesRecord.None.With(CrashingContainer.Attribute, "proxy 443");
         _world.Node.Answers[typeof(GetMeshView)] = () => Sites.View with
         {
-            Nodes = Sites.View.Nodes.SetItem(Sites.Home.Id, home),
+            Conflicts = [KeyProblems.RemovedHasKey.Raise("", "stolen")],
             Attributes = Sites.View.Attributes.SetItem(Sites.Home.Id, crashes),
         };
         ConnectionOwner web = new("web", "web", "demo", IsWatched: false);

@@ -2,7 +2,10 @@ using MeshNet.Architecture.Tests;
 
 namespace MeshNet.Node.Tests.Reference;
 
-/// <summary>A list in tests/Compatibility/surface of what users' scripts may rely on. Lines are added to it, and never removed.</summary>
+/// <summary>
+/// A list in tests/Compatibility/surface of what users' scripts may rely on. Only a name that the last release's docs
+/// call former may be removed.
+/// </summary>
 internal static class Surface
 {
     /// <summary>Fails if a listed line is no longer offered, or an offered one is not listed. tests/update-reference adds those.</summary>

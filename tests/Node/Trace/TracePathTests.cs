@@ -36,7 +36,7 @@ public sealed class TracePathTests
     [Fact]
     public void A_tunnelled_host_is_behind_its_address_in_the_tunnel_whose_mtu_the_narrower_end_sets()
     {
-        NodeRecord far = TraceSearchTests.View.Nodes[new(2)] with { UnderlayMtu = 1400 };
+        NodeRecord far = TraceSearchTests.View.Nodes[new(2)] with { UnderlayMtu = 1400, PathMtus = new(1400) };
         MeshView view = With(new(Inbound.Translated)) with { Nodes = TraceSearchTests.View.Nodes.SetItem(new(2), far) };
 
         TracePath path = Path(view);

@@ -61,11 +61,7 @@ public sealed class EdgeServiceTests
         foreach ((int index, NodeId host) in _cluster.Nodes.Index())
         {
             AttributesRecord key = AttributesRecord.None.With(EdgeMembers.KeyAttribute, $"{Key((byte)index)}");
-            view = view with
-            {
-                Nodes = view.Nodes.SetItem(host, view.Nodes[host] with { Revision = ProtocolRevision.SingleInterface }),
-                Attributes = view.Attributes.SetItem(host, key),
-            };
+            view = view with { Attributes = view.Attributes.SetItem(host, key) };
         }
 
         EdgeRecord edge = view.Edges[0] with { Hosts = EdgeMembers.For([], view) };

@@ -116,7 +116,8 @@ public sealed class RemovalTests
         Refused refused = cluster.Ask<Refused>(0, new RemoveNodes(["host3"], AssertOff: false));
         Assert.Equal(
             "removing host3 needs 3 of the 5 voters, and too few can be reached (no answer from host3, host4, host5): try again when they are back or, "
-            + "if they are off for good, name them all: 'meshnet node rm host3 host4 host5 --assert-off'",
+            + "if they are off for good, name them all: 'meshnet node rm host3 host4 host5 --assert-off'. "
+            + "To lock a host out at once, repeat this command with --force, which cannot be undone",
             refused.Reason);
         Assert.All(Enumerable.Range(0, 5), i => Assert.Empty(Report(cluster, i).Removals));
     }

@@ -99,42 +99,12 @@ public sealed class IngressServiceTests
     }
 
     [Fact]
-    public void A_container_behind_NAT_comes_last_and_is_reached_only_on_a_network_that_this_host_exposes()
-    {
-        EndpointView far = Member(2, "web2", 2, "web") with { Owner = Other };
-        EndpointView host = MeshViews.Endpoint(9, "host", "10.0.0.9");
-        host = host with { Record = host.Record with { Kind = EndpointKind.Host } };
-
-        MeshView closed = BehindNat(far);
-        Assert.Empty(Assert.Single(Routes(closed)).Targets);
-        Assert.Equal("demo", IngressRoute.NetworkToExpose(AllOf(closed)[0], closed)?.Record.Name);
-
-        MeshView exposed = BehindNat(far, host);
-        Assert.Equal(new(IPAddress.Parse("10.0.0.2"), 8080, 1, IsHere: false) { IsProxied = true }, Assert.Single(Assert.Single(Routes(exposed)).Targets));
-        Assert.Null(IngressRoute.NetworkToExpose(AllOf(exposed)[0], exposed));
-
-        MeshView mixed = BehindNat(far, host, Member(3, "web3", 3, "web") with { Owner = Third });
-        Assert.Equal(IPAddress.Parse("192.0.2.3"), Assert.Single(Assert.Single(Routes(mixed)).Targets).Address);
-
-        static MeshView BehindNat(params EndpointView[] endpoints)
-        {
-            MeshView view = View(endpoints);
-            return view with
-            {
-                Nodes = view.Nodes.SetItem(Other, view.Nodes[Other] with { Revision = ProtocolRevision.NatTraversal }),
-                Paths = view.Paths.Add(Other, new(Inbound.Translated)),
-            };
-        }
-    }
-
-    [Fact]
-    public void A_host_of_this_version_is_reached_by_its_transit_address_without_having_opened_the_port()
+    public void A_host_is_reached_by_its_transit_address_without_having_opened_the_port()
     {
         MeshView view = View(Member(2, "web2", 2, "web") with { Owner = Other });
         view = view with { Nodes = view.Nodes.SetItem(view.Self, view.Nodes[Third]), Ingress = view.Ingress.Clear(), Paths = view.Paths.Add(Other, new(Inbound.Translated)) };
 
         Assert.Equal(new HostPaths(view).AddressesOf(Other).Source, Assert.Single(Assert.Single(Routes(view)).Targets).Address);
-        Assert.Null(IngressRoute.NetworkToExpose(AllOf(view)[0], view));
     }
 
     [Fact]

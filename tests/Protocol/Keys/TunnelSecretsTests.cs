@@ -20,39 +20,6 @@ public sealed class TunnelSecretsTests
     }
 
     [Fact]
-    public void A_host_of_an_earlier_version_is_met_with_the_mesh_key_that_it_uses()
-    {
-        Downgrade(1);
-        ClusterSecret first = MeshKey(1);
-        _mesh.Cluster.CutBetween([0, 2], [1]);
-        Rotate();
-        Assert.Equal(first, Secret(0, 1));
-
-        _mesh.Cluster.Heal();
-        _mesh.Pass(10);
-        Assert.NotEqual(first, MeshKey(1));
-        Assert.Equal(MeshKey(1), Secret(0, 1));
-    }
-
-    [Fact]
-    public void An_upgraded_host_keeps_the_mesh_key_for_a_peer_until_that_peer_is_reachable()
-    {
-        Downgrade(0);
-        ClusterSecret inKernel = Secret(1, 0);
-        _mesh.Cluster.Stop(1);
-        for (int start = 0; start < 2; start++)
-        {
-            _mesh.Cluster.Start(_mesh.Cluster.Nodes[0], reachesAll: false);
-            Assert.Equal(inKernel, Secret(0, 1));
-        }
-
-        _mesh.Boot(1);
-        _mesh.Pass(5);
-        Assert.Equal(Secret(1, 0), Secret(0, 1));
-        Assert.NotEqual(inKernel, Secret(0, 1));
-    }
-
-    [Fact]
     public void A_host_that_a_rotation_shuts_out_loses_its_tunnels()
     {
         AdmissionToken token = _mesh.Token(0);
@@ -73,8 +40,6 @@ public sealed class TunnelSecretsTests
         WireGuardKey key = new([(byte)host, .. new byte[WireGuardKey.Length - 1]]);
         _mesh.Cluster.Ask<Acknowledged>(host, new DescribeTunnel(new(key, 7949, "")));
     }
-
-    private void Downgrade(int host) => _mesh.Describe(host, record => record with { Revision = ProtocolRevision.Sites });
 
     private void Rotate()
     {

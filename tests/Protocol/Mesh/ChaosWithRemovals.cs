@@ -11,6 +11,8 @@ public sealed class ChaosWithRemovals
     private const int Steps = 300;
     private const int AttemptsMax = 3;
 
+    private static readonly AdmissionToken s_secret = AdmissionToken.OfShared(new(new byte[ClusterSecret.Length]));
+
     private readonly SortedSet<int> _off = [];
     private readonly SortedSet<int> _targets = [];
 
@@ -24,6 +26,11 @@ public sealed class ChaosWithRemovals
         StateMachineCluster cluster = StateMachineCluster.InHaste(Nodes);
         Containers containers = new(cluster);
         NetworkId[] networks = [cluster.MakeNetwork(0, "wide", "172.30.0.0/24"), cluster.MakeNetwork(1, "tiny", "172.31.0.0/26")];
+        for (int host = 0; host < Nodes; host++)
+        {
+            cluster.Ask<Acknowledged>(host, new UseSecretFile(s_secret, IsShared: true));
+        }
+
         cluster.Pass(TimeSpan.FromSeconds(2));
         cluster.Faults = random.Child("faults");
         for (int step = 0; step < Steps; step++)
@@ -32,10 +39,13 @@ public sealed class ChaosWithRemovals
             cluster.Pass(TimeSpan.FromMilliseconds(100));
             EndWithdrawn(cluster, containers);
             containers.Proceed();
+            NoteAdmissions(cluster);
         }
 
         cluster.Faults = null;
         cluster.Heal();
+        cluster.Pass(TimeSpan.FromSeconds(2));
+        NoteAdmissions(cluster);
         AssertOffWhoIsOff(cluster);
         cluster.Pass(TimeSpan.FromSeconds(30));
         EndWithdrawn(cluster, containers);
@@ -75,9 +85,19 @@ public sealed class ChaosWithRemovals
                 containers.EndAll(node);
                 cluster.Stop(node);
                 break;
-            case 23 when cluster.Nodes.Count < NodesMax:
-                cluster.Join();
+            case 23 when cluster.Nodes.Count < NodesMax && cluster.IsUp(node)
+                && !_targets.Contains(node):
+                cluster.Join(cluster.Keys(node).Newest.Secret);
                 break;
+        }
+    }
+
+    /// <summary>A removal rotates the key, and a new host that this overlooks gets one only for its credential.</summary>
+    private static void NoteAdmissions(StateMachineCluster cluster)
+    {
+        for (int joiner = Nodes; joiner < cluster.Nodes.Count; joiner++)
+        {
+            cluster.Send(joiner, new NoteAdmission(s_secret.Id, null));
         }
     }
 

@@ -64,7 +64,8 @@ public sealed class ChurnTests
     [Fact]
     public void A_new_floor_waits_a_second_for_its_push()
     {
-        StateMachineCluster mesh = new(18, new MeshSettings { TombstoneRetention = 8 * Second });
+        // The floor must move before the next sample of ChangeFollower, whose query makes all hosts pull it.
+        StateMachineCluster mesh = new(18, new MeshSettings { TombstoneRetention = 4 * Second });
         mesh.Run(5, mesh.MakeNetwork(5, "demo", "172.30.0.0/24"), "demo", "gone");
         mesh.Ask<Acknowledged>(5, new DeleteEndpoint(StateMachineCluster.EndpointOf("gone", 5)));
         LogVersion deleted = mesh.Machine(5).Replicas.Own.Watermark;

@@ -1,8 +1,6 @@
-using MeshNet.Protocol.Networks;
-
 namespace MeshNet.Protocol.Tests.Mesh;
 
-/// <summary>An encrypted network is made only where no member would carry its packets in clear.</summary>
+/// <summary>An encrypted network is made only on a host that can encrypt.</summary>
 public sealed class Encrypted_networks
 {
     private static readonly ImmutableSortedDictionary<string, string> s_encrypted = StateMachineCluster.NoOptions.Add("encrypted", "");
@@ -22,56 +20,11 @@ public sealed class Encrypted_networks
     }
 
     [Fact]
-    public void An_encrypted_network_needs_members_that_know_of_encryption()
+    public void One_that_is_made_when_a_host_has_just_started_waits_for_its_tunnel_record()
     {
-        Run(1, ProtocolRevision.HostMac);
-        Describe(0);
-        Assert.StartsWith("host host2 runs an earlier version of MeshNet", Refusal(0), StringComparison.Ordinal);
-
-        DescribeWithoutRevision(1);
-        _cluster.Ask<NetworkBound>(0, Create());
-    }
-
-    [Theory]
-    [InlineData(ProtocolRevision.First, true)]
-    [InlineData(ProtocolRevision.First, false)]
-    [InlineData(ProtocolRevision.HostMac, true)]
-    public void A_host_that_went_back_to_a_version_without_encryption_is_a_problem_and_stops_new_ones(ProtocolRevision revision, bool fromThisVersion)
-    {
-        Describe(0);
-        _cluster.Ask<Acknowledged>(1, new DescribeTunnel(new(null, 7949, "") { NeedsRevision = fromThisVersion }));
-        _cluster.Ask<NetworkBound>(0, Create() with { Name = "payroll" });
-        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
-
-        Run(1, revision);
-
-        Assert.StartsWith("host host2 runs an earlier version of MeshNet", Refusal(0), StringComparison.Ordinal);
-        Assert.Matches("host2 .*payroll.* is not encrypted", Assert.Single(Encryption.Problems(_cluster.Machine(0).View)).Message);
-        Run(1, ProtocolRevision.SyntheticNonces);
-        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
-    }
-
-    [Fact]
-    public void A_host_that_went_back_to_a_version_with_encryption_is_no_problem()
-    {
-        Describe(0);
-        Describe(1);
-
-        Run(1, ProtocolRevision.HostMac);
-        DescribeWithoutRevision(1);
-
-        _cluster.Ask<NetworkBound>(0, Create());
-        Assert.Empty(Encryption.Problems(_cluster.Machine(0).View));
-    }
-
-    [Fact]
-    public void One_that_is_made_when_a_host_has_just_joined_waits_for_its_word()
-    {
-        Run(1, ProtocolRevision.HostMac);
-        Describe(0);
         long request = _cluster.Send(0, Create());
         Assert.Null(_cluster.Answer(request));
-        DescribeWithoutRevision(1);
+        Describe(0);
         _cluster.Pass(TimeSpan.FromMilliseconds(200));
         Assert.IsType<NetworkBound>(_cluster.Answer(request));
     }
@@ -140,13 +93,4 @@ public sealed class Encrypted_networks
     }
 
     private void Describe(int index, string error = "") => _cluster.Ask<Acknowledged>(index, new DescribeTunnel(new(null, 7949, error)));
-
-    private void DescribeWithoutRevision(int index) => _cluster.Ask<Acknowledged>(index, new DescribeTunnel(new(null, 7949, "") { NeedsRevision = false }));
-
-    /// <summary>The host writes its node record as a program of that revision does at its start.</summary>
-    private void Run(int index, ProtocolRevision revision)
-    {
-        _cluster.Machine(index).Describe(_cluster.Machine(index).View.Nodes[_cluster.Nodes[index]] with { Revision = revision }, _cluster.Now);
-        _cluster.Pass(TimeSpan.FromMilliseconds(100));
-    }
 }

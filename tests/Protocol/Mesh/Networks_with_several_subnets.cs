@@ -135,25 +135,6 @@ public sealed class Networks_with_several_subnets
         Assert.IsType<Refused>(_cluster.Run(0, demo, "demo", "more"));
     }
 
-    /// <summary>Its ask names no subnet, and what it gets has to be in the only one that it knows.</summary>
-    [Fact]
-    public void A_host_of_an_earlier_version_is_given_addresses_of_the_first()
-    {
-        NetworkId demo = Make(s_two);
-        for (int count = 0; count < 5; count++)
-        {
-            _cluster.Run(0, demo, "demo", $"c{count}");
-        }
-
-        SpaceId space = SpaceId.Of(demo);
-        _cluster.Machine(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 1, null, 32, LogVersion.Zero), _cluster.Now);
-        _cluster.Pass(TimeSpan.FromSeconds(1));
-        Assert.DoesNotContain(_cluster.Ask<AddressSpaceReport>(0, new GetAddressSpace("demo")).Blocks, block => block.Owner == _cluster.Nodes[1]);
-        _cluster.Machine(0).Receive(_cluster.Nodes[1], new BlockAsk(space, 2, null, 32, LogVersion.Zero) { Within = [Parse(s_two[0]), Parse(s_two[1])] }, _cluster.Now);
-        _cluster.Pass(TimeSpan.FromSeconds(1));
-        Assert.Contains(_cluster.Ask<AddressSpaceReport>(0, new GetAddressSpace("demo")).Blocks, block => block.Owner == _cluster.Nodes[1]);
-    }
-
     [Fact]
     public void One_subnet_of_ipv6_serves_both_and_names_lead_to_either()
     {

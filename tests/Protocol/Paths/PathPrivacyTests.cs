@@ -107,30 +107,36 @@ public sealed class PathPrivacyTests
     }
 
     [Fact]
-    public void An_earlier_mesh_or_host_stays_in_clear_with_a_problem()
+    public void An_earlier_mesh_stays_in_clear_with_a_problem()
     {
         MeshView off = View("192.0.2.1", "192.0.2.2", EncryptionStage.Off), required = View("192.0.2.1", "192.0.2.2", EncryptionStage.Required);
-        MeshView mixed = required with { Nodes = off.Nodes.SetItem(s_peer, off.Nodes[s_peer] with { Revision = ProtocolRevision.NatTraversal }) };
 
-        Assert.Equal("path-in-clear-to-earlier-version", Assert.Single(PrivacyProblems.Of(off)).Type.Code);
-        Assert.Equal("path-in-clear-to-earlier-version", Assert.Single(PrivacyProblems.Of(mixed)).Type.Code);
-        Assert.All([off, mixed], view => Assert.False(new HostPaths(view).NeedsTunnel));
+        Assert.EndsWith("that host runs MeshNet 0.6.0, so upgrade it", Assert.Single(PrivacyProblems.Of(off)).Message);
+        Assert.False(new HostPaths(off).NeedsTunnel);
         Assert.Equal("the path to peer is now inside WireGuard", Assert.Single(ViewEvents.Between(off, required)).Text);
     }
 
+    /// <summary>The node records of 0.1.0 end after the version or the MAC. That of 0.5.0 has revision 6.</summary>
     [Theory]
-    [InlineData(ProtocolRevision.NatTraversal, "the relay hub can read containers' traffic to peer")]
-    [InlineData(ProtocolRevision.Sites, null)]
-    public void A_relayed_path_to_an_earlier_version_gives_a_notice(ProtocolRevision revision, string? notice)
+    [InlineData("0.1.0", new byte[0])]
+    [InlineData("0.1.0", new byte[] { 0 })]
+    [InlineData("0.5.0", new byte[] { 0, 6 })]
+    public void A_host_that_is_too_old_is_named_and_has_no_path(string version, byte[] rest)
     {
-        NodeId hub = new(78);
+        WireWriter writer = new();
+        writer.Text("peer");
+        writer.Address(IPAddress.Parse("10.0.0.2"));
+        writer.Varint(1500);
+        writer.Text(version);
+        writer.Raw(rest);
         MeshView view = View("10.0.0.1", "10.0.0.2", EncryptionStage.Required);
-        NodeRecord peer = view.Nodes[s_peer];
-        view = view with { Nodes = view.Nodes.Add(hub, peer with { Name = "hub" }).SetItem(s_peer, peer with { Revision = revision }) };
-        PeerStatus relayed = new(PathKind.Relayed, IsTunnelled: true) { Relay = hub };
-        PathsStatus status = new(Inbound.Translated, NatKind.Symmetric, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty.Add(s_peer, relayed));
+        view = view with { Nodes = view.Nodes.SetItem(s_peer, NodeRecord.Decode(writer.Written)) };
+        HostPaths paths = new(view);
 
-        Assert.Equal(notice, PathProblems.Of(view, status, []).SingleOrDefault()?.Message.Split(',')[0]);
+        string reason = Assert.IsType<VxlanRoute.None>(paths.To(s_peer)).Reason;
+        Assert.Equal($"peer runs MeshNet {version}, which is too old for this mesh: upgrade it to 0.6.0 first", reason);
+        Assert.False(paths.IsPlain(s_self, s_peer));
+        Assert.Null(TransitPlan.Of(view, hasIngress: true));
     }
 
     [Fact]
@@ -152,7 +158,7 @@ public sealed class PathPrivacyTests
         return view with { Nodes = view.Nodes.SetItem(s_self, Over(s_self, own)).SetItem(s_peer, Over(s_peer, other)) };
 
         NodeRecord Over(NodeId host, string subnet) =>
-            NodeRecord.Decode((view.Nodes[host] with { PathMtus = new(1500), JoinedOver = Subnets(subnet) }).Encode());
+            NodeRecord.Decode((view.Nodes[host] with { JoinedOver = Subnets(subnet) }).Encode());
     }
 
     private static MeshView OverLan(MeshView view)

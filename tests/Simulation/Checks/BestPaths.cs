@@ -7,7 +7,8 @@ internal static class BestPaths
 {
     public static PathKind Between(Host from, Host to) => (from.Network.Site, to.Network.Site) switch
     {
-        _ when from.Network.SharesLanWith(to.Network) => PathKind.Lan,
+        _ when from.Network.SharesLanWith(to.Network) =>
+            LocalUnderlay.IsPrivate(to.Network.LanAddress!) || MayBeClear(from, to) ? PathKind.Lan : PathKind.Direct,
         _ when !(from.Network.HasIpv4 && to.Network.HasIpv4) && (from.Network.Ipv6 is null || to.Network.Ipv6 is null) => PathKind.Relayed,
         (null, _) or (_, null) => PathKind.Direct,
         _ when from.Network.IsForwarded || to.Network.IsForwarded => PathKind.Direct,

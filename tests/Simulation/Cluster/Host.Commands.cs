@@ -140,10 +140,7 @@ internal sealed partial class Host
         Id = _isIdUsed ? new(Random.NextUInt128()) : Id;
         _isIdUsed = true;
         IPEndPoint? address = contact is null ? null : AddressOf(contact);
-        EntryProcedure entry = new(daemon.Life, Disk.Read, DaemonProcess.Times, Id, address)
-        {
-            IsPrivate = _world.Options.IsPrivate,
-        };
+        EntryProcedure entry = new(daemon.Life, Disk.Read, DaemonProcess.Times, Id, address);
         Task<StepFailure?> attempt = daemon.Run(entry, OnEntryEnded);
         Joining ??= attempt;
     }
@@ -155,6 +152,11 @@ internal sealed partial class Host
         {
             _world.Loop.Schedule(TimeSpan.FromSeconds(1), EnterIfOutside);
             return;
+        }
+
+        if (failure is null && Index == 0 && _world.Options.IsLegacyMesh)
+        {
+            Parts!.Mesh.Tell(new DescribeEncryption(EncryptionStage.Off), Akka.Actor.ActorRefs.NoSender);
         }
 
         if (failure is null && _replaces is { } former)

@@ -111,18 +111,14 @@ internal sealed partial class Host
     public bool HasStarted { get; private set; }
 
     /// <summary>What it tells of itself.</summary>
-    public NodeRecord Record => new(Name, Address.Address, 1500, "1")
-    {
-        PathMtus = JoinedOver is null ? null : new(1500),
-        JoinedOver = JoinedOver,
-    };
+    public NodeRecord Record => new(Name, Address.Address, 1500, "1") { JoinedOver = JoinedOver };
 
     /// <summary>Null for a host of 0.6.0. In a world with sites, hosts join at public addresses.</summary>
     public ValueArray<IPNetwork>? JoinedOver
     {
         get => field ?? _world.Options switch
         {
-            { IsPrivate: false } => (ValueArray<IPNetwork>?)null,
+            { IsLegacyMesh: true } => (ValueArray<IPNetwork>?)null,
             { Places.IsEmpty: true } => [IPNetwork.Parse("192.168.0.0/16")],
             _ => [],
         };

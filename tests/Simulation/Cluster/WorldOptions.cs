@@ -12,12 +12,11 @@ internal sealed record WorldOptions
     /// <summary>Where each host is; empty for a flat world, in which all reach each other.</summary>
     public ImmutableArray<Placement> Places { get; init; } = [];
 
-    /// <summary>From its start, the mesh encrypts all paths over which its hosts were not joined.</summary>
-    public bool IsPrivate { get; init; }
+    /// <summary>The hosts run 0.6.0 in a mesh that 0.2.0 founded, so their public paths are in clear.</summary>
+    public bool IsLegacyMesh { get; init; }
 
     public MeshSettings Mesh { get; init; } = new()
     {
-        FoundsWithLockout = true,
         HoldTime = TimeSpan.FromSeconds(3),
         ReservationTimeout = TimeSpan.FromSeconds(8),
         TombstoneRetention = TimeSpan.FromSeconds(16),

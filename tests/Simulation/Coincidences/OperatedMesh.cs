@@ -24,7 +24,7 @@ internal sealed class OperatedMesh
     public OperatedMesh(Coincidence coincidence, Action<string>? trace)
     {
         _case = coincidence;
-        WorldOptions options = new() { Places = Layout(coincidence), IsPrivate = !Procedure.IsLegacyMesh };
+        WorldOptions options = new() { Places = Layout(coincidence), IsLegacyMesh = Procedure.IsLegacyMesh };
         options = options with { Mesh = options.Mesh with { FoundsWithLockout = !Procedure.IsLegacyMesh } };
         ulong seed = new SplitMix64(0).Child(coincidence.ToString()).NextUInt64();
         Stage = new(new World(seed, coincidence.Hosts, Broken.None, options, trace));

@@ -14,7 +14,7 @@ internal static class PrivatePaths
 
     public static void Find(int nodes, ulong seed, TextWriter output)
     {
-        World world = new(seed, nodes, Broken.None, new() { Places = Places(nodes), IsPrivate = true });
+        World world = new(seed, nodes, Broken.None, new() { Places = Places(nodes) });
         HostNetwork one = world.Hosts[1].Network;
         one.IsLanDown = true;
         NatMesh mesh = new(new Stage(world));
@@ -22,6 +22,15 @@ internal static class PrivatePaths
         one.IsLanDown = false;
         Watch("the provider's network comes up", gapMax: 0.1);
         mesh.RequireBestPaths("with the provider's network");
+
+        for (int seconds = 2; seconds <= 10; seconds += 2)
+        {
+            one.IsLanDown = true;
+            mesh.NewFlows().Run(seconds * 1000, Step);
+            one.IsLanDown = false;
+            mesh.NewFlows().Run(30_000, Step);
+            mesh.RequireBestPaths($"after it failed for {seconds} s");
+        }
 
         one.IsLanDown = true;
         Watch("it fails", gapMax: 10);
@@ -47,7 +56,8 @@ internal static class PrivatePaths
     /// <summary>The mesh is one that 0.2.0 founded, so its public paths are in clear too.</summary>
     public static void Upgrade(int nodes, ulong seed, TextWriter output)
     {
-        NatMesh mesh = new(new Stage(seed, Places(nodes)));
+        World world = new(seed, nodes, Broken.None, new() { Places = Places(nodes), IsLegacyMesh = true });
+        NatMesh mesh = new(new Stage(world));
         (Host walled, HostNetwork neighbour) = (mesh.Hosts[2], mesh.Hosts[1].Network);
         CloseWireGuardOnLan(mesh, true);
 

@@ -106,7 +106,8 @@ public sealed class PacketOpener : IDisposable
         return packet[2] == ClusterKeys.Generation ? null : DropReason.UnknownKey;
     }
 
-    private static int Overhead(ReadOnlySpan<byte> packet) => PacketSealer.SealedLength(0, packet[0] == PacketHeader.SyntheticVersion);
+    private static int Overhead(ReadOnlySpan<byte> packet) =>
+        packet[0] == PacketHeader.SyntheticVersion ? PacketSealer.SealedLength(0) : SealFormat.Overhead;
 
     private static bool TryDecrypt(AesGcm cipher, ulong counter, ReadOnlySpan<byte> packet, out byte[] plain)
     {

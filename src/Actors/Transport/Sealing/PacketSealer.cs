@@ -4,7 +4,7 @@ namespace MeshNet.Actors.Transport.Sealing;
 
 /// <summary>
 /// Encrypts and authenticates (AEAD) outgoing packets. Not thread-safe. Restoring a VM memory snapshot silently rewinds counters and random generators, so the nonce is
-/// synthetic: a keyed hash of the whole packet, which repeats only if the packet does. The counter is the nonce only for earlier versions, which support nothing else.
+/// synthetic: a keyed hash of the whole packet, which repeats only if the packet does.
 /// </summary>
 /// <param name="startNonce">From a cryptographic source, new for each start.</param>
 public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce) : IDisposable
@@ -20,31 +20,23 @@ public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce
     private readonly Lane _streams = new(PacketKind.Stream, keys.Cipher(self, startNonce, PacketKind.Stream));
 
     /// <summary>The encrypted length of a message of this size.</summary>
-    public static int SealedLength(int plainLength, bool isSynthetic = false) => plainLength + SealFormat.Overhead + (isSynthetic ? SealFormat.NonceLength : 0);
+    public static int SealedLength(int plainLength) => plainLength + SealFormat.Overhead + SealFormat.NonceLength;
 
-    /// <param name="isSynthetic">The receiver supports <see cref="PacketHeader.SyntheticVersion"/>.</param>
-    public byte[] Seal(PacketKind kind, ReadOnlySpan<byte> plain, bool isSynthetic = false)
+    public byte[] Seal(PacketKind kind, ReadOnlySpan<byte> plain)
     {
         Lane lane = kind == PacketKind.Datagram ? _datagrams : _streams;
-        byte[] packet = new byte[SealedLength(plain.Length, isSynthetic)];
+        byte[] packet = new byte[SealedLength(plain.Length)];
         Span<byte> header = packet.AsSpan(0, PacketHeader.Length);
         ulong counter = lane.Counter++;
         new PacketHeader(lane.Kind, ClusterKeys.Generation, _tag, _self, _startNonce, counter).Write(header);
 
         Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
         Span<byte> nonce = hash[..SealFormat.NonceLength];
-        if (isSynthetic)
-        {
-            header[0] = PacketHeader.SyntheticVersion;
-            _nonces.AppendData(header);
-            _nonces.AppendData(plain);
-            _nonces.GetHashAndReset(hash);
-            nonce.CopyTo(packet.AsSpan(^SealFormat.NonceLength));
-        }
-        else
-        {
-            SealFormat.WriteNonce(nonce, counter);
-        }
+        header[0] = PacketHeader.SyntheticVersion;
+        _nonces.AppendData(header);
+        _nonces.AppendData(plain);
+        _nonces.GetHashAndReset(hash);
+        nonce.CopyTo(packet.AsSpan(^SealFormat.NonceLength));
 
         Span<byte> body = packet.AsSpan(PacketHeader.Length, plain.Length);
         lane.Cipher.Encrypt(nonce, plain, body, packet.AsSpan(PacketHeader.Length + plain.Length, SealFormat.TagLength), header);

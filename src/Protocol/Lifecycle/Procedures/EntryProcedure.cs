@@ -10,9 +10,6 @@ public sealed class EntryProcedure(
 
     private bool _mayBeKnown;
 
-    /// <summary>False founds a mesh as version 0.2.0 did, with public paths in clear.</summary>
-    public bool IsPrivate { get; init; } = true;
-
     protected override IEnumerable<HostStep> Run()
     {
         life.MoveTo(HostPhase.Joining);
@@ -62,11 +59,7 @@ public sealed class EntryProcedure(
     /// <summary>The mesh exists as soon as the actors respond.</summary>
     private IEnumerable<HostStep> Found()
     {
-        if (IsPrivate)
-        {
-            yield return new HostStep.AskMesh(new DescribeEncryption(EncryptionStage.Required), times.Answer);
-        }
-
+        yield return new HostStep.AskMesh(new DescribeEncryption(EncryptionStage.Required), times.Answer);
         yield return new HostStep.ReadStanding(TimeSpan.Zero);
     }
 
