@@ -114,11 +114,12 @@ internal sealed class BootstrapService : IAsyncDisposable
             }
 
             SecretFile secret = await SecretFile.ReadAsync(_settings, stop).ConfigureAwait(false);
+            bool isExposed = secret.IsExposed && !TryProtectSecret();
             ImmutableArray<Problem> problems = _presence.Inside is { } mesh ? await WatchAsync(mesh, secret, stop).ConfigureAwait(false)
                 : secret.Verbatim is { } verbatim && ++_probes % VerbatimEvery == 0 ? await ProbeAsync(verbatim, mayFound: false, stop).ConfigureAwait(false)
                 : secret.Shared is { } shared ? await ProbeAsync(shared, mayFound: true, stop).ConfigureAwait(false)
                 : await JoinAsync(secret.Text, stop).ConfigureAwait(false);
-            return secret.IsExposed ? problems.Add(BootstrapProblems.SecretExposed.Raise("", _settings.SecretFile)) : problems;
+            return isExposed ? problems.Add(BootstrapProblems.SecretExposed.Raise("", _settings.SecretFile)) : problems;
         }
         catch (FormatException unusable)
         {
@@ -130,6 +131,19 @@ internal sealed class BootstrapService : IAsyncDisposable
             stop.ThrowIfCancellationRequested();
             return [BootstrapProblems.Failed.Raise("", error.Message)];
         }
+    }
+
+    private bool TryProtectSecret()
+    {
+        if (!SecretFile.TryProtect(_settings.SecretFile))
+        {
+            return false;
+        }
+
+        Log.Warning(
+            "every user of this host could read {0}, so its mode was changed: replace the secret if one may have",
+            _settings.SecretFile);
+        return true;
     }
 
     /// <summary>One round of a host that is in no mesh.</summary>

@@ -239,7 +239,11 @@ public sealed class RunningMesh : IAsyncDisposable
                 MembersMax = settings.Membership.MembersMax,
             }),
             settings.Membership,
-            settings.Mesh with { VniStart = VniSpace.StartOf(node.Cluster) },
+            settings.Mesh with
+            {
+                VniStart = VniSpace.StartOf(node.Cluster),
+                HasBootstrapSecret = settings.Bootstrap is not null,
+            },
             settings.Driver,
             settings.GatewayBridge.Bridges,
             new DockerOptions { LabelPrefixes = settings.DockerApi.LabelPrefixes },

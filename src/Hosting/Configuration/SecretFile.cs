@@ -39,6 +39,24 @@ public sealed record SecretFile(string Text, bool IsExposed)
         }
     }
 
+    /// <summary>Takes all permissions on the file from other users.</summary>
+    /// <returns>False if that is not possible, as on a read-only file system.</returns>
+    public static bool TryProtect(string path)
+    {
+        const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        try
+        {
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) & ~Others);
+
+            // Some file systems ignore a mode.
+            return (File.GetUnixFileMode(path) & Others) == 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <exception cref="FormatException">The text is neither a secret nor a credential.</exception>
     internal static SecretFile Parse(string content, bool isExposed)
     {

@@ -83,7 +83,8 @@ public static class BootstrapProblems
     public static readonly ProblemType<string> SecretExposed = new(
         "bootstrap-secret-exposed", Severity.Warning, "every user of this host can read the bootstrap secret in {file}", Remedy.Fix("chmod 600 {file}"))
     {
-        Help = "The secret gives full access to the mesh. Rotate the key if someone may have read it.",
+        Help = "The daemon could not change the file's mode itself, as on a read-only file system. "
+            + "The secret gives full access to the mesh. Rotate the key if someone may have read it.",
     };
 
     public static readonly ProblemType<string> Failed = new(

@@ -70,6 +70,27 @@ internal sealed class AutomaticRotation(MeshContext context, KeyState keys, KeyM
         return context.Now >= _dueSince + (Turn * TurnsToWait()) ? reason : null;
     }
 
+    /// <summary>
+    /// In a mesh whose token is its key, the host on which the operator removed another must end that token (I13).
+    /// Not if it has a bootstrap secret, which would end too, nor for a re-imaged host, whose disk is wiped.
+    /// </summary>
+    public RotationReason? FindTokenUpgrade()
+    {
+        if (Admissions.IsOn || context.Settings.HasBootstrapSecret)
+        {
+            return null;
+        }
+
+        string self = context.Table.NameOf(context.Self);
+        NodeId[] hosts =
+        [
+            .. from removal in context.Epochs.Removals.Values
+               where removal.By == self && removal.Name != self && holders.Exposed.Contains(removal.Node)
+               select removal.Node,
+        ];
+        return hosts.Length == 0 ? null : RotationReason.RemovedHostHasToken(members.NamesOf(hosts));
+    }
+
     public IEnumerable<Problem> Problems()
     {
         bool needsOperator = !Admissions.IsOn || context.Now >= _dueSince + Overdue;

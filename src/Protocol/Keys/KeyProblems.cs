@@ -72,7 +72,8 @@ public static class KeyProblems
         Remedy.Fix("meshnet key rotate"))
     {
         MessageHasAdvice = true,
-        Help = "After 'meshnet token upgrade', every removal rotates the key by itself and leaves other hosts' tokens valid.",
+        Help = "The rotation that follows a removal is overdue, or would end the bootstrap secret of a mesh from "
+            + "0.2.0. After 'meshnet token upgrade', a removal leaves that secret and other hosts' tokens valid.",
     };
 
     public static readonly ProblemType<string> RemovedHasSecret = new(

@@ -204,6 +204,11 @@ public sealed class KeyService
             Rotate(reason);
         }
 
+        if (MayRotateByItself() && _automatic.FindTokenUpgrade() is { } cause && ReasonNotToRotate() is null)
+        {
+            UpgradeTokens(cause);
+        }
+
         _withdrawal.Tick();
         _broadcaster.Tick(_keys.Ring, _keys.News);
         _catchUp.Tick();
@@ -274,6 +279,13 @@ public sealed class KeyService
         KeyState.Require(!recipients.Keys.Any(_context.Admissions.IsOut), "no removed host gets a new key");
         KeyState.Require(!recipients.Keys.Any(_context.Replicas.HasLeft), "no host that has left gets a new key");
         Install(key, KeyWrapping.Write(key, _context.Self, _keys.Pair, _context.Random, recipients), reason);
+    }
+
+    /// <summary>Ends the token that is the mesh's key. From then on, tokens only admit.</summary>
+    internal void UpgradeTokens(RotationReason reason)
+    {
+        Rotate(reason);
+        _context.Admissions.Put(_context.Admissions.Own);
     }
 
     private uint HighestLockouts()

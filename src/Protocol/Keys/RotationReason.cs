@@ -24,4 +24,7 @@ internal sealed record RotationReason(string Text, bool EndsTokens = false)
         new("an unreachable host may not know the host that made the former key");
 
     public static RotationReason RemovedHostHasKey(string hosts) => new($"{hosts} must be locked out");
+
+    public static RotationReason RemovedHostHasToken(string hosts) =>
+        new($"{hosts} must be locked out, and the former key was the join token", EndsTokens: true);
 }

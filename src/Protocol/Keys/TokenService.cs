@@ -94,8 +94,7 @@ internal sealed class TokenService(MeshContext context, KeyService keys, KeyPair
         }
         else
         {
-            keys.Rotate(RotationReason.TokenUpgrade);
-            Admissions.Put(Admissions.Own);
+            keys.UpgradeTokens(RotationReason.TokenUpgrade);
             context.Outbox.Reply(request, keys.Report());
         }
     }

@@ -56,6 +56,9 @@ public sealed record MeshSettings
     /// <summary>How often the voter with the lowest id checks whether voters must be added or released.</summary>
     public TimeSpan EpochInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>This host belongs to an automatic set-up.</summary>
+    public bool HasBootstrapSecret { get; init; }
+
     /// <summary>Only the tests of <c>token upgrade</c> turn this off, to found a mesh whose token is its key.</summary>
     public bool FoundsWithLockout { get; init; } = true;
 

@@ -64,6 +64,22 @@ public sealed class BootstrapSettingsTests : IDisposable
     }
 
     [Fact]
+    public async Task Only_other_users_lose_their_access_to_the_secret_file()
+    {
+        const UnixFileMode Kept = UnixFileMode.UserRead | UnixFileMode.GroupRead;
+        BootstrapSettings settings = Load($"bootstrap {{ seeds = [a], secret-file = \"{Secret}\" }}").Bootstrap!;
+        Assert.False(SecretFile.TryProtect(Secret));
+        await File.WriteAllTextAsync(Secret, SharedSecret.Generate());
+        File.SetUnixFileMode(Secret, Kept | UnixFileMode.OtherRead);
+        Assert.True((await SecretFile.ReadAsync(settings, default)).IsExposed);
+
+        Assert.True(SecretFile.TryProtect(Secret));
+
+        Assert.Equal(Kept, File.GetUnixFileMode(Secret));
+        Assert.False((await SecretFile.ReadAsync(settings, default)).IsExposed);
+    }
+
+    [Fact]
     public void A_secret_gives_one_key_however_its_line_ends_and_a_token_gives_none_to_found_with()
     {
         string secret = SharedSecret.Generate();

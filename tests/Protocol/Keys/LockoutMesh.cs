@@ -4,9 +4,14 @@ using MeshNet.Protocol.Tests.Mesh;
 namespace MeshNet.Protocol.Tests.Keys;
 
 /// <summary>A mesh whose tokens only admit, with the daemon's part of a join.</summary>
-internal sealed class LockoutMesh(int hosts, Sabotage sabotage = Sabotage.None, bool locksOut = true)
+internal sealed class LockoutMesh(int hosts, MeshSettings settings)
 {
-    public StateMachineCluster Cluster { get; } = new(hosts, new() { FoundsWithLockout = locksOut, Sabotage = sabotage });
+    public LockoutMesh(int hosts, Sabotage sabotage = Sabotage.None)
+        : this(hosts, new MeshSettings { Sabotage = sabotage })
+    {
+    }
+
+    public StateMachineCluster Cluster { get; } = new(hosts, settings);
 
     public void Pass(double seconds) => Cluster.Pass(TimeSpan.FromSeconds(seconds));
 

@@ -308,9 +308,26 @@ public sealed class Removal_locks_out
     }
 
     [Fact]
-    public void A_mesh_whose_token_is_its_key_has_a_problem_until_it_rotates_and_can_be_upgraded()
+    public void A_removal_ends_a_token_that_is_the_key()
     {
-        LockoutMesh mesh = new(4, locksOut: false);
+        LockoutMesh mesh = new(4, new MeshSettings { FoundsWithLockout = false });
+        mesh.Pass(30);
+        mesh.Cluster.Ask<Refused>(0, new GetOwnToken());
+
+        mesh.Cluster.Stop(3);
+        mesh.Remove(1, 3);
+        mesh.Pass(10);
+
+        Assert.All([0, 1, 2], host => Assert.False(mesh.ListensTo(host, 3)));
+        Assert.True(mesh.HaveOneKey(0, 1, 2));
+        Assert.Empty(mesh.Report(0).Exposures);
+        Assert.True(mesh.Admits(2, mesh.Token(0)));
+    }
+
+    [Fact]
+    public void A_mesh_whose_bootstrap_secret_is_its_key_has_a_problem_until_it_is_upgraded()
+    {
+        LockoutMesh mesh = new(4, new MeshSettings { FoundsWithLockout = false, HasBootstrapSecret = true });
         mesh.Cluster.Stop(3);
         mesh.Remove(0, 3);
         mesh.Pass(10);
