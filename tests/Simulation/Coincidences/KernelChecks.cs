@@ -125,8 +125,14 @@ internal static class KernelChecks
         }
 
         bool hasEntry = EntriesOf(host).Any(entry => entry.Endpoint == container.Endpoint);
-        bool hasTarget = TargetsOf(host, port).Select(one => one.Address).SequenceEqual([TransitAddressOf(peer)]);
         Require(hasEntry, "I2", $"{host.Name} has no overlay entry for {peer.Name}");
+        if (!LocalUnderlay.IsPrivate(host.Address.Address) && LocalUnderlay.IsPrivate(peer.Address.Address))
+        {
+            Require(!TargetsOf(host, port).Any(), "I19", $"the public {host.Name} opens port {port} of {peer.Name}");
+            return;
+        }
+
+        bool hasTarget = TargetsOf(host, port).Select(one => one.Address).SequenceEqual([TransitAddressOf(peer)]);
         Require(hasTarget && HasTransit(host, peer), "I2", $"port {port} of {host.Name} does not lead to {peer.Name}");
     }
 }
