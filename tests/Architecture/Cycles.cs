@@ -12,7 +12,8 @@ public sealed class Cycles
             + "Replication Requests Views Wire",
         ["Protocol"] = "Bridges Clients Endpoints Epochs Expose Ipam Keys Membership Mesh Networks Ownership "
             + "Replication",
-        ["Actors"] = ". Dns Docker Docker/Describe Docker/Labels Docker/Mirror Docker/References Docker/Repair Driver "
+        ["Actors"] = ". Dns Docker Docker/Describe Docker/Inspect Docker/Labels Docker/Local Docker/Mirror "
+            + "Docker/Repair Driver "
             + "Expose Firewall GatewayBridge Gossip HostSubnets Membership MeshNode Paths Transport Transport/Sealing",
     };
 

@@ -1,7 +1,7 @@
 using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Mirror;
-using MeshNet.Actors.Docker.References;
 using MeshNet.Actors.Docker.Repair;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
@@ -59,18 +59,21 @@ public sealed class DockerActor : WorkQueueActor
         _mesh = mesh;
         _options = options;
         _log = Context.GetLogger();
-        Props repair = PropsFactory.Create(() => new RepairActor(engine, processes, store, options));
-        _repair = Context.ActorOf(repair, "repair");
-        Props references = PropsFactory.Create(() => new ReferencesActor(engine, mesh.Mesh, _repair));
+        _repair = Child("repair", () => new RepairActor(engine, processes, store, options));
+        _references = Child("references", () => new ReferencesActor(mesh.Mesh, _repair));
+        _labels = Child("labels", () => new LabelsActor(engine, processes, mesh, options));
+        IActorRef inspector = Child("inspect", () => new InspectActor(engine, options));
+        Child("ports", () => new ClosedPortsActor(mesh.Gateway));
+
+        // The inspector comes last, so that the others get an event before the inspection that it causes.
         _children =
         [
-            Context.ActorOf(PropsFactory.Create(() => new MirrorActor(engine, mesh, options)), "mirror"),
-            _labels = Context.ActorOf(PropsFactory.Create(() => new LabelsActor(engine, processes, mesh, options)), "labels"),
-            Context.ActorOf(PropsFactory.Create(() => new DescribeActor(engine, processes, mesh, options)), "describe"),
+            Child("mirror", () => new MirrorActor(engine, mesh, options)),
+            _labels,
+            Child("describe", () => new DescribeActor(processes, inspector, mesh, options)),
             _repair,
-            Context.ActorOf(PropsFactory.Create(() => new ClosedPortsActor(engine, mesh.Gateway, options)), "ports"),
-            _references = Context.ActorOf(references, "references"),
-            .. processTable is null ? [] : new[] { Context.ActorOf(PropsFactory.Create(() => new ExitWatchActor(processTable, mesh.Mesh)), "exits") },
+            .. processTable is null ? [] : new[] { Child("exits", () => new ExitWatchActor(processTable, mesh.Mesh)) },
+            inspector,
         ];
         Receive<Happened>(happened => OnHappened(happened.Event), happened => happened.Stream == _stream && !IsRepeated(happened.Event));
         Receive<Happened>(_ => { });
@@ -134,6 +137,9 @@ public sealed class DockerActor : WorkQueueActor
             }
         }
     }
+
+    private static IActorRef Child<T>(string name, Func<T> create)
+        where T : ActorBase => Context.ActorOf(PropsFactory.Create(create), name);
 
     private void Want(string key)
     {
@@ -337,7 +343,9 @@ public sealed class DockerActor : WorkQueueActor
         Reconcile(listed);
         _containers = _containers.Listed(listed.Listing.Containers, listed.Began);
         Context.System.EventStream.Publish(_containers);
-        Publish(new EngineListed(listed.Listing, listed.Began, _view!, _containers));
+        EngineListed complete = new(listed.Listing, listed.Began, _view!, _containers);
+        _references.Tell(complete);
+        Publish(complete);
         _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
         ReportProblems();

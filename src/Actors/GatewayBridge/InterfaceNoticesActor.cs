@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Health;
 
@@ -16,29 +17,27 @@ public interface IInterfaceReader : IBlockingAdapter
 }
 
 /// <summary>Reports what works on Docker's bridge, and fails because of how many interfaces a container has.</summary>
-public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
+public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
 {
     private const int EarlyPasses = 6;
     private const int PassesBetweenReadings = 30;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
-    private readonly IEngine _engine;
     private readonly IInterfaceReader _reader;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _problems = new(Context.System);
 
-    /// <summary>By container id. Ports and labels never change, so each run of a container is inspected once.</summary>
-    private readonly SortedDictionary<string, Inspected> _known = new(StringComparer.Ordinal);
+    /// <summary>By process id, so each run of a container begins anew.</summary>
+    private readonly SortedDictionary<int, Readings> _readings = [];
     private LocalContainers _local = LocalContainers.None;
-    private bool _isInspecting;
+    private InspectedContainers _inspected = InspectedContainers.None;
 
-    public InterfaceNoticesActor(IEngine engine, IInterfaceReader reader)
+    public InterfaceNoticesActor(IInterfaceReader reader)
     {
-        _engine = engine;
         _reader = reader;
         Receive<LocalContainers>(local => _local = local);
-        Receive<Inspected>(OnInspected);
+        Receive<InspectedContainers>(inspected => _inspected = inspected);
         Receive<Pass>(_ => Check());
     }
 
@@ -51,6 +50,7 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
     protected override void PreStart()
     {
         LocalContainersActor.Subscribe(Context);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
     }
 
@@ -60,49 +60,16 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
         _problems.Clear();
     }
 
-    /// <summary>One inspection follows the other, and the containers are examined after the last.</summary>
     private void Check()
     {
-        if (_isInspecting)
-        {
-            return;
-        }
-
-        if (Candidates.FirstOrDefault(IsUnknown) is { } next)
-        {
-            _isInspecting = true;
-            Await(
-                _engine.InspectContainerAsync(next.Id, CancellationToken.None),
-                details => new Inspected(next, details, Error: null),
-                failure => new Inspected(next, Details: null, failure.Message));
-            return;
-        }
-
-        string[] ended = [.. _known.Keys.Except(Candidates.Select(container => container.Id))];
-        Array.ForEach(ended, gone => _known.Remove(gone));
+        int[] ended = [.. _readings.Keys.Except(Candidates.Select(container => container.ProcessId!.Value))];
+        Array.ForEach(ended, gone => _readings.Remove(gone));
         _problems.Report([.. Candidates.SelectMany(Examine).DistinctBy(problem => problem.Key)]);
-    }
-
-    private bool IsUnknown(LocalContainer container) =>
-        _known.GetValueOrDefault(container.Id)?.Container.ProcessId != container.ProcessId;
-
-    private void OnInspected(Inspected inspected)
-    {
-        _isInspecting = false;
-        if (inspected.Error is { } error)
-        {
-            _log.Debug("container {0}: its ports are not known yet: {1}", inspected.Container.Id, error);
-            return;
-        }
-
-        _known[inspected.Container.Id] = inspected;
-        Check();
     }
 
     private Problem[] Examine(LocalContainer container)
     {
-        Inspected known = _known[container.Id];
-        if (known.Details is not { } details)
+        if (!_inspected.Running.TryGetValue(container.Id, out EngineContainerDetails? details))
         {
             return [];
         }
@@ -114,8 +81,9 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
 
         try
         {
+            Readings known = _readings.GetValueOrDefault(container.ProcessId!.Value);
             Problem[] unreached = known.NeedsReading ? [.. UnreachedPorts(container, details)] : [];
-            _known[container.Id] = known with { Passes = known.Passes + 1, HasUnreachedPort = unreached.Length > 0 };
+            _readings[container.ProcessId.Value] = new(known.Passes + 1, HasUnreachedPort: unreached.Length > 0);
             return [.. unreached, .. ConfinedIpv6(container)];
         }
         catch (IOException ended)
@@ -142,12 +110,8 @@ public sealed class InterfaceNoticesActor : TaskActor, IWithTimers, IBlocks
         where network is { Ipv6: not null, Internal: false } && _reader.LacksIpv6Route(container.ProcessId!.Value)
         select GatewayProblems.Ipv6Confined.Raise(network.Name, network.Name);
 
-    private sealed record Inspected(LocalContainer Container, EngineContainerDetails? Details, string? Error)
+    private readonly record struct Readings(int Passes, bool HasUnreachedPort)
     {
-        public int Passes { get; init; }
-
-        public bool HasUnreachedPort { get; init; }
-
         /// <summary>To list one container's sockets, the kernel walks the connection table of the whole host.</summary>
         public bool NeedsReading => HasUnreachedPort || Passes < EarlyPasses || Passes % PassesBetweenReadings == 0;
     }

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.References;
+using MeshNet.Actors.Docker.Describe;
 
 namespace MeshNet.Actors.Plugin;
 

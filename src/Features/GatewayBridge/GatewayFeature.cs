@@ -41,7 +41,7 @@ public static class GatewayFeature
         (_, _) => new EgressMtuActor(new EgressMtu(host.Gateway.Namespace).KeepAsync)));
 
     public static readonly Feature Notices = new(host => FeatureActor.Of(
-        "interface-notices", (_, _) => new InterfaceNoticesActor(host.Engine, new InterfaceReader(host.Gateway))));
+        "interface-notices", (_, _) => new InterfaceNoticesActor(new InterfaceReader(host.Gateway))));
 
     private static IEnumerable<PublishedRow> Published(ActorAnswers answers) =>
         from lease in answers.Of<GatewayStatus>()?.Leases ?? []

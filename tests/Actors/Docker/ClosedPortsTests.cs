@@ -39,6 +39,8 @@ public sealed class ClosedPortsTests : EngineTestKit
         Assert.Equal(["docker restart web"], Remedies);
 
         Do(() => Engine.Emit(EngineEventKind.ContainerDied, containerId: Web));
+        Assert.Empty(Remedies);
+        Engine.Details[Web] = Engine.Details[Web] with { ProcessId = 101 };
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
         Advance(TimeSpan.FromSeconds(5));
         Assert.Empty(Remedies);

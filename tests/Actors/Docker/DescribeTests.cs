@@ -145,6 +145,19 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Fact]
+    public void An_event_costs_one_inspection_and_a_signal_or_a_listing_none()
+    {
+        ShareName();
+        Inspectable();
+        StartWithWeb();
+        Engine.Calls.Clear();
+        Do(() => Engine.Emit(EngineEventKind.ContainerHealthChanged, containerId: Web));
+        Do(() => Engine.EmitSignal(Web, 1));
+        Advance(TimeSpan.FromMinutes(2));
+        Assert.Single(Engine.Calls, $"inspect {Web[0]}");
+    }
+
+    [Fact]
     public void An_inspection_that_fails_is_repeated()
     {
         Start();
@@ -172,13 +185,11 @@ public sealed class DescribeTests : EngineTestKit
     {
         Inspectable();
         Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo") with { Networks = [EngineDemo] });
-        Engine.Containers.Add(Mesh.Container('d', "other", mode: "bridge") with { Networks = [Mesh.EngineId('b')] });
         Answers[typeof(GetMeshView)] = _ => null;
         Start();
         Assert.Empty(Questions<DescribeEndpoint>());
         View = View with { Revision = 99 };
         Assert.Single(Questions<DescribeEndpoint>());
-        Assert.DoesNotContain("inspect d", Engine.Calls);
     }
 
     [Fact]
@@ -326,7 +337,7 @@ public sealed class DescribeTests : EngineTestKit
         ShareName();
         Inspectable();
         Engine.Details[Web] = Engine.Details[Web] with { StopSignal = 3 };
-        Start();
+        StartWithWeb();
         Do(() => Engine.EmitSignal(Web, signal));
         Assert.Equal(expected ? [EndpointHealth.Stopping] : [], Healths());
     }
@@ -346,7 +357,7 @@ public sealed class DescribeTests : EngineTestKit
     {
         ShareName();
         Inspectable();
-        Start();
+        StartWithWeb();
         Do(() => Engine.NoteSignal(Web));
         Assert.Equal([EndpointHealth.Stopping], Healths());
         Do(() => Engine.EmitSignal(Web, 1));
@@ -373,7 +384,7 @@ public sealed class DescribeTests : EngineTestKit
     {
         ShareName();
         Inspectable();
-        Start();
+        StartWithWeb();
         Do(() => Engine.NoteSignal(Web));
         Advance(TimeSpan.FromSeconds(6));
         Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths());
@@ -397,7 +408,7 @@ public sealed class DescribeTests : EngineTestKit
     {
         ShareName();
         Inspectable();
-        Start();
+        StartWithWeb();
         Do(() => Engine.EmitSignal(Web, 15));
         Advance(TimeSpan.FromMinutes(6));
         Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy], Healths().Distinct());
@@ -452,6 +463,13 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     private static DockerOptions ForTraefik => new() { LabelPrefixes = ["traefik."] };
+
+    private void StartWithWeb()
+    {
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
+        Start();
+        Asked.Clear();
+    }
 
     private void Labelled(params (string, string)[] labels)
     {

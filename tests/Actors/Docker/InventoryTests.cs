@@ -43,6 +43,20 @@ public sealed class InventoryTests : EngineTestKit
     }
 
     [Fact]
+    public void A_network_that_is_inspected_after_its_container_still_counts()
+    {
+        EngineNetwork alpha = Engine.Networks[0];
+        Engine.Details[s_db] = Engine.Details[s_db] with { Labels = Mesh.Labels(("meshnet.egress", "none")) };
+        Engine.Networks.Clear();
+        Start();
+        Assert.Null(Assert.Single(_published[^1].ByEndpoint).Value.Subnets);
+
+        Engine.Networks.Add(alpha);
+        Do(() => Engine.Emit(EngineEventKind.NetworkCreated, s_bridge, "bridge"));
+        Assert.Single(Assert.Single(_published[^1].ByEndpoint).Value.Subnets!.Value);
+    }
+
+    [Fact]
     public void A_listing_finds_an_exit_whose_event_was_missed()
     {
         Start();

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
-using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Tests.Ingress;
 

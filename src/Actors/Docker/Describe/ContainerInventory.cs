@@ -1,4 +1,5 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Dns;
 
@@ -8,54 +9,26 @@ namespace MeshNet.Actors.Docker.Describe;
 internal sealed class ContainerInventory
 {
     private readonly SortedDictionary<string, Entry> _containers = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
-    private SortedSet<string> _listed = [];
-    private bool _hasEngineResolver = true;
 
     public RunningContainers Current { get; private set; } = RunningContainers.None;
 
-    public bool IsRunning(string containerId) => _containers.ContainsKey(containerId) || _listed.Contains(containerId);
-
-    /// <returns>The containers to inspect, because what is known of them may be stale.</returns>
-    public IEnumerable<string> Compare(EngineListing listing)
+    public void Put(EngineContainerDetails container, InspectedContainers inspected, MeshView view)
     {
-        _hasEngineResolver = !listing.Engine.IsPodman;
-        if (listing.First)
-        {
-            _networks.Clear();
-        }
-
-        foreach (EngineNetwork network in listing.Networks)
-        {
-            Learn(network);
-        }
-
-        _listed = new(listing.Containers.Where(container => container.Running).Select(container => container.Id), StringComparer.Ordinal);
-        return
-        [
-            .. _containers.Keys.Where(id => !_listed.Contains(id)),
-            .. listing.Containers.Where(container => container.Running && (listing.First || !_containers.ContainsKey(container.Id)) && HasNames(container))
-                .Select(container => container.Id),
-        ];
-    }
-
-    public void Learn(EngineNetwork network) => _networks[network.Id] = network;
-
-    public void ForgetNetwork(string networkId) => _networks.Remove(networkId);
-
-    public void Put(EngineContainerDetails container, MeshView view)
-    {
-        ILookup<bool, EngineEndpoint> byIsMesh = container.Endpoints.Where(endpoint => endpoint.EndpointId.Length > 0).ToLookup(endpoint =>
-            _networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network) ? network.Driver == EngineNames.Driver : view.Bindings.ContainsKey(endpoint.NetworkId));
-        EngineEndpoint[] local = [.. byIsMesh[false].Where(endpoint => _hasEngineResolver && HasNames(endpoint.NetworkName))];
+        ImmutableSortedDictionary<string, EngineNetwork> networks = inspected.Networks;
+        ILookup<bool, EngineEndpoint> byIsMesh = container.Endpoints.Where(one => one.EndpointId.Length > 0)
+            .ToLookup(one => networks.TryGetValue(one.NetworkId, out EngineNetwork? network)
+                ? network.Driver == EngineNames.Driver
+                : view.Bindings.ContainsKey(one.NetworkId));
+        EngineEndpoint[] local =
+            [.. byIsMesh[false].Where(endpoint => !inspected.Engine.IsPodman && HasNames(endpoint.NetworkName))];
         ContainerDns dns = new()
         {
             Servers = container.DnsServers,
             ResolverFile = container.ResolverFile,
             IsResolverFileOwn = EngineDescription.IsOwnResolverFile(container.ResolverFile, container.Id),
-            LocalNetworks = [.. local.Select(RankOf)],
+            LocalNetworks = [.. local.Select(one => RankOf(one, networks.GetValueOrDefault(one.NetworkId)))],
             LocalLinks = [.. local.SelectMany(one => one.Links).Select(link => NameComparer.Fold(link.Alias))],
-            Subnets = SubnetsOf(byIsMesh[false]),
+            Subnets = SubnetsOf(byIsMesh[false], networks),
             Priorities = byIsMesh[true].Where(endpoint => endpoint.Priority != 0)
                 .ToImmutableSortedDictionary(endpoint => endpoint.NetworkName, endpoint => endpoint.Priority, StringComparer.Ordinal),
         };
@@ -75,7 +48,6 @@ internal sealed class ContainerInventory
     {
         Replace(containerId, Entry.None, ContainerDns.Default);
         _containers.Remove(containerId);
-        _listed.Remove(containerId);
     }
 
     /// <summary>Docker's predefined networks have no DNS.</summary>
@@ -86,16 +58,17 @@ internal sealed class ContainerInventory
         endpoint.Aliases.Append(container.Name)
             .SelectMany(name => new[] { name, $"{name}.{endpoint.NetworkName}" })
             .Concat(new[] { endpoint.Address, endpoint.Ipv6Address }
-                .Select(text => AddressText.Address(text))
+                .Select(AddressText.Address)
                 .OfType<IPAddress>()
                 .Select(ReverseName.Of));
 
-    private ImmutableArray<IPNetwork>? SubnetsOf(IEnumerable<EngineEndpoint> endpoints)
+    private static ImmutableArray<IPNetwork>? SubnetsOf(
+        IEnumerable<EngineEndpoint> endpoints, ImmutableSortedDictionary<string, EngineNetwork> networks)
     {
         List<IPNetwork> subnets = [];
         foreach (EngineEndpoint endpoint in endpoints)
         {
-            if (!_networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network))
+            if (!networks.TryGetValue(endpoint.NetworkId, out EngineNetwork? network))
             {
                 return null;
             }
@@ -108,9 +81,6 @@ internal sealed class ContainerInventory
 
         return [.. subnets];
     }
-
-    private bool HasNames(EngineContainer container) =>
-        container.Networks.Any(id => _networks.TryGetValue(id, out EngineNetwork? network) && HasNames(network.Name));
 
     private void Replace(string containerId, Entry entry, ContainerDns dns)
     {
@@ -125,9 +95,8 @@ internal sealed class ContainerInventory
         Current = new(Current.ByEndpoint.RemoveRange(former.Endpoints).SetItems(entry.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint, dns))), names);
     }
 
-    private NetworkRank RankOf(EngineEndpoint endpoint)
+    private static NetworkRank RankOf(EngineEndpoint endpoint, EngineNetwork? network)
     {
-        EngineNetwork? network = _networks.GetValueOrDefault(endpoint.NetworkId);
         bool isDualStack = network is { EnablesIpv6: true } && network.Subnets.Any(subnet => subnet.Contains('.', StringComparison.Ordinal));
         return new(endpoint.NetworkName, network is { Internal: true }, isDualStack, endpoint.Priority);
     }

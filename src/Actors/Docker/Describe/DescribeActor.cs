@@ -1,164 +1,124 @@
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Inspect;
+using MeshNet.Actors.Health;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Docker.Describe;
 
-/// <summary>Syncs container names, aliases, labels and health from Docker to the mesh, and reports the running containers to DNS. A burst of events costs one inspection.</summary>
-internal sealed class DescribeActor : WorkQueueActor
+/// <summary>
+/// Passes the inspected containers on: their names, aliases, labels and health to the mesh, their networks to DNS, and
+/// their <see cref="ContainerChecks"/> to the status.
+/// </summary>
+internal sealed class DescribeActor : MatchingActor, IWithTimers
 {
-    private const int AttemptsMax = 6;
-
-    private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
+    private readonly IActorRef _inspector;
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly OwnEndpoints _own = new();
-
-    /// <summary>Running containers that attach by label, as last inspected. Docker sends no event when they are attached, which may be after the inspection.</summary>
-    private readonly SortedDictionary<string, EngineContainerDetails> _labelled = new(StringComparer.Ordinal);
     private readonly ContainerInventory _inventory = new();
     private readonly SharedStacks _stacks = new();
-
-    /// <summary>The containers of the first listing that are still to be inspected; null while the engine is not connected.</summary>
-    private SortedSet<string>? _awaited;
-    private MeshView? _view;
-
-    /// <summary>Docker's data root; empty until the first listing.</summary>
-    private string _engineRoot = "";
-
     private readonly StopDrain _drain;
-    private readonly RuntimeCheck _runtimes = new(new(Context.System));
-    private readonly LabelFindings _findings = new(new(Context.System));
     private readonly SplitData _splitData = new(new(Context.System));
+    private readonly ProblemReporter _reporter = new(Context.System);
+    private readonly SortedDictionary<string, Problem[]> _problems = new(StringComparer.Ordinal);
+    private InspectedContainers _inspected = InspectedContainers.None;
+    private MeshView? _view;
     private IDisposable? _signals;
 
-    public DescribeActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
-        : base(new(options.Again, options.ContainersMax))
+    public DescribeActor(IContainerProcesses processes, IActorRef inspector, MeshActors mesh, DockerOptions options)
     {
-        _engine = engine;
         _processes = processes;
+        _inspector = inspector;
         _mesh = mesh;
         _options = options;
-        _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Want);
+        _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Describe);
+        Receive<InspectedContainers>(OnInspected);
         Receive<EngineEvent>(OnEvent);
         Receive<SignalNoted>(noted => _drain.OnNoted(noted.Id));
-        Receive<SignalEvaluated>(signal => signal.IsEnd, signal => _drain.Drain(signal.Id));
-        Receive<SignalEvaluated>(signal => _drain.Undrain(signal.Id));
         Receive<StopDrain.NoSignal>(none => _drain.Undrain(none.Id));
-        Receive<EngineListed>(listed =>
-        {
-            if (_view is null)
-            {
-                See(listed.View);
-            }
-
-            _engineRoot = listed.Listing.Engine.RootDirectory;
-            WatchSignals(_engineRoot);
-            _runtimes.Follow(listed.Listing);
-            OnListed(listed.Listing, _view!);
-        });
+        Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ =>
         {
-            Queue.RemoveWaiting(_ => true);
-            _labelled.Clear();
             _drain.ForgetAll();
-            _awaited = null;
             Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
         });
-        Receive<MeshView>(view =>
-        {
-            See(view);
-            StartSteps();
-        });
-        Receive<Inspected>(OnInspected);
-        Receive<NotInspected>(OnNotInspected);
-        Receive<NetworkInspected>(inspected => Array.ForEach(inspected.Found, _inventory.Learn));
+        Receive<MeshView>(See);
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(refused => Context.Parent.Tell(new Notice(ContainerProblems.NotUpdated.Raise("", refused.Reason))));
+        Receive<Refused>(refused => Notify(ContainerProblems.NotUpdated.Raise("", refused.Reason)));
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
     }
 
     protected override void PostStop()
     {
         _signals?.Dispose();
-        _runtimes.Clear();
-        _findings.Clear();
+        _reporter.Clear();
         _splitData.Clear();
+    }
+
+    private void OnInspected(InspectedContainers inspected)
+    {
+        // Without a view, the publication after the next listing has the same changes.
+        if (_view is null)
+        {
+            return;
+        }
+
+        InspectedContainers former = _inspected;
+        _inspected = inspected;
+        IEnumerable<string> changed = inspected.Running.KeysChangedSince(former.Running, ReferenceEquals)
+            .Union(inspected.Running.Values.Where(one => one.Endpoints.Any(IsOnNewNetwork)).Select(one => one.Id));
+        foreach (string id in changed)
+        {
+            Describe(id);
+        }
+
+        // A partial inventory would let a mesh name win over that of a local container that is not inspected yet.
+        if (inspected.IsComplete)
+        {
+            Context.System.EventStream.Publish(_inventory.Current);
+            PublishSharers();
+        }
+
+        // A container's inspection can be answered before that of its network.
+        bool IsOnNewNetwork(EngineEndpoint one) =>
+            !former.Networks.ContainsKey(one.NetworkId) && inspected.Networks.ContainsKey(one.NetworkId);
     }
 
     private void OnEvent(EngineEvent happened)
     {
+        string id = happened.ContainerId;
         switch (happened.Kind)
         {
-            case EngineEventKind.ContainerStarted:
-                _drain.Forget(happened.ContainerId);
-                Want(happened.ContainerId);
-                break;
-            case EngineEventKind.ContainerRenamed or EngineEventKind.ContainerHealthChanged:
-                Want(happened.ContainerId);
+            case EngineEventKind.ContainerStarted or EngineEventKind.ContainerDied:
+                _drain.Forget(id);
                 break;
             case EngineEventKind.NetworkConnected when happened.Driver == EngineNames.Driver:
-                CorrectHosts(happened.ContainerId);
-                Want(happened.ContainerId);
+                CorrectHosts(id);
                 break;
-            case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected when IsLocal(happened.Driver) && _inventory.IsRunning(happened.ContainerId):
-                Want(happened.ContainerId);
-                break;
-            case EngineEventKind.NetworkCreated when IsLocal(happened.Driver):
-                // If this fails, the next listing has the network.
-                Await(
-                    _engine.InspectNetworkAsync(happened.NetworkId, CancellationToken.None),
-                    network => new NetworkInspected(network is null ? [] : [network]),
-                    _ => new NetworkInspected([]));
-                break;
-            case EngineEventKind.NetworkDestroyed:
-                _inventory.ForgetNetwork(happened.NetworkId);
-                break;
-            case EngineEventKind.ContainerSignalled when StopDrain.IsEnd(happened.Signal) && _stacks.Remove(happened.ContainerId):
+            case EngineEventKind.ContainerSignalled when StopDrain.IsEnd(happened.Signal) && _stacks.Remove(id):
                 // If it survives the signal, the next listing brings it back.
                 PublishSharers();
                 break;
-            case EngineEventKind.ContainerSignalled when _drain.OnSignal(happened.ContainerId, happened.Signal):
-                EvaluateSignal(happened.ContainerId, happened.Signal);
+            case EngineEventKind.ContainerSignalled:
+                _drain.OnSignal(id, happened.Signal, _inspected.Running.GetValueOrDefault(id)?.StopSignal);
                 break;
-            case EngineEventKind.NetworkDisconnected when happened.Driver == EngineNames.Driver && _runtimes.Forget(happened.ContainerId):
-            case EngineEventKind.NetworkDisconnected when _findings.Ids.Contains(happened.ContainerId):
-                Want(happened.ContainerId);
-                break;
-            case EngineEventKind.ContainerDied:
-                _runtimes.Forget(happened.ContainerId);
-                _findings.Forget(happened.ContainerId);
-                _drain.Forget(happened.ContainerId);
-                _labelled.Remove(happened.ContainerId);
-                _inventory.Remove(happened.ContainerId);
-                _stacks.Remove(happened.ContainerId);
-                PublishInventory();
-                break;
-        }
-    }
-
-    private static bool IsLocal(string driver) => driver is not (EngineNames.Driver or EngineNames.NoneDriver);
-
-    /// <summary>A partial inventory would let a mesh name win over that of a local container that has not been inspected yet.</summary>
-    private void PublishInventory()
-    {
-        if (_awaited is { Count: 0 })
-        {
-            Context.System.EventStream.Publish(_inventory.Current);
-            PublishSharers();
         }
     }
 
     /// <summary>Waits for the first inspections, so that a restart of the daemon does not withdraw the containers that it has yet to see.</summary>
     private void PublishSharers()
     {
-        foreach (DescribeSharers change in _awaited is { Count: 0 } ? _stacks.Changes(_own.All.Select(own => own.Endpoint)) : [])
+        IEnumerable<EndpointView> endpoints = _inspected.IsComplete ? _own.All.Select(own => own.Endpoint) : [];
+        foreach (DescribeSharers change in _stacks.Changes(endpoints))
         {
             _mesh.Mesh.Tell(change);
             if (change.Sharers.Length > StackSharer.PerStackMax)
@@ -178,9 +138,10 @@ internal sealed class DescribeActor : WorkQueueActor
         ImmutableArray<EndpointView> before = _stacks.WasUsed ? [.. _own.All.Select(own => own.Endpoint)] : [];
         foreach (string container in _own.Follow(view).Select(endpoint => endpoint.Record.ContainerId).Distinct())
         {
-            if (_labelled.TryGetValue(container, out EngineContainerDetails? details))
+            // Docker sends no event when a container is attached by label, which may be after its inspection.
+            if (_inspected.Running.GetValueOrDefault(container)?.Labels.ContainsKey(EngineNames.NetworkLabel) == true)
             {
-                Describe(details);
+                Describe(container);
             }
         }
 
@@ -194,14 +155,14 @@ internal sealed class DescribeActor : WorkQueueActor
     /// <summary>Docker 28 connects a container some milliseconds before its first instruction.</summary>
     private void CorrectHosts(string containerId)
     {
-        if (_engineRoot.Length == 0)
+        if (_inspected.Engine.RootDirectory is not { Length: > 0 } engineRoot)
         {
             return;
         }
 
         try
         {
-            _processes.CorrectHosts(_engineRoot, containerId);
+            _processes.CorrectHosts(engineRoot, containerId);
         }
         catch (IOException failure)
         {
@@ -210,115 +171,71 @@ internal sealed class DescribeActor : WorkQueueActor
         }
     }
 
-    private void OnListed(EngineListing listing, MeshView view)
-    {
-        SortedSet<string> wanted = new(_inventory.Compare(listing), StringComparer.Ordinal);
-        wanted.UnionWith(_stacks.Compare(listing));
-        wanted.UnionWith(_findings.Ids.Where(id => !_inventory.IsRunning(id)));
-        wanted.UnionWith(_own.All.Where(own => own.Endpoint.HasExited).Select(own => own.Endpoint.Record.ContainerId).Where(_inventory.IsRunning));
-        if (listing.First)
-        {
-            ImmutableSortedSet<string> ours = listing.Ours.Select(network => network.Id).ToImmutableSortedSet(StringComparer.Ordinal);
-            IEnumerable<EngineContainer> concerned = listing.Containers.Where(container => container.Running
-                && (EffectiveLabels.ConcernMesh(container.Labels) || container.Networks.Any(ours.Contains)));
-            wanted.UnionWith(concerned.Select(container => container.Id));
-        }
-
-        Array.ForEach([.. wanted], Queue.Add);
-        _awaited ??= wanted;
-        PublishInventory();
-        foreach (EngineNetwork network in listing.Ours)
-        {
-            foreach (EngineAttachment attachment in network.Attachments.Where(attachment => attachment.ContainerId.Length != 0))
-            {
-                Compare(view, attachment);
-            }
-        }
-
-        _drain.UndrainSurvivors();
-        StartSteps();
-    }
-
-    /// <summary>An endpoint that the mesh does not know is left to <see cref="CutOff"/>.</summary>
-    private void Compare(MeshView view, EngineAttachment attachment)
-    {
-        EndpointId endpoint = EndpointId.Parse(attachment.EndpointId);
-        EndpointView? known = view.Networks.Values
-            .Select(one => one.Endpoints.GetValueOrDefault(endpoint))
-            .FirstOrDefault(one => one is not null && one.Owner == view.Self);
-        if (known is not null
-            && (known.Record.ContainerId != attachment.ContainerId || known.Name != attachment.ContainerName || known.Record.Health == EndpointHealth.Joining))
-        {
-            Queue.Add(attachment.ContainerId);
-        }
-    }
-
-    private void Want(string containerId)
-    {
-        Queue.Add(containerId);
-        StartSteps();
-    }
-
-    protected override void StartSteps()
+    private void OnListed(EngineListed listed)
     {
         if (_view is null)
         {
-            return;
+            See(listed.View);
         }
 
-        foreach (string id in Queue.StartDue(Now))
+        WatchSignals(listed.Listing.Engine.RootDirectory);
+        IEnumerable<string> exited = _own.All.Where(own => own.Endpoint.HasExited)
+            .Select(own => own.Endpoint.Record.ContainerId)
+            .Where(_inspected.Running.ContainsKey);
+        IEnumerable<string> outdated = listed.Listing.Ours.SelectMany(network => network.Attachments)
+            .Where(attachment => attachment.ContainerId.Length > 0 && IsOutdated(attachment))
+            .Select(attachment => attachment.ContainerId);
+        foreach (string id in exited.Union(outdated))
         {
-            Await(
-                _engine.InspectContainerAsync(id, CancellationToken.None),
-                details => new Inspected(id, details),
-                failure => new NotInspected(id, failure.Message));
+            _inspector.Tell(new InspectionWanted(id));
         }
+
+        foreach (EngineContainerDetails one in _inspected.Running.Values.Where(_stacks.Lacks))
+        {
+            Describe(one.Id);
+        }
+
+        _drain.UndrainSurvivors();
     }
 
-    private void OnInspected(Inspected inspected)
+    /// <summary>An endpoint that the mesh does not know is left to <see cref="CutOff"/>.</summary>
+    private bool IsOutdated(EngineAttachment attachment)
     {
-        Queue.Succeeded(inspected.Id);
-        if (inspected.Details is { Running: true } details)
+        EndpointId endpoint = EndpointId.Parse(attachment.EndpointId);
+        EndpointView? known = _view!.Networks.Values
+            .Select(one => one.Endpoints.GetValueOrDefault(endpoint))
+            .FirstOrDefault(one => one is not null && one.Owner == _view.Self);
+        return known is not null
+            && (known.Record.ContainerId != attachment.ContainerId
+                || known.Name != attachment.ContainerName
+                || known.Record.Health == EndpointHealth.Joining);
+    }
+
+    private void Describe(string id)
+    {
+        if (_inspected.Running.TryGetValue(id, out EngineContainerDetails? details))
         {
-            if (_drain.IsStopping(inspected.Id))
-            {
-                details = details with { Health = EndpointHealth.Stopping };
-            }
-
-            if (IsOnMesh(details))
-            {
-                _runtimes.Check(details);
-            }
-
-            if (details.Labels.ContainsKey(EngineNames.NetworkLabel))
-            {
-                _labelled[inspected.Id] = details;
-            }
-
-            Describe(details);
-            _inventory.Put(details, _view!);
+            Describe(_drain.IsStopping(id) ? details with { Health = EndpointHealth.Stopping } : details);
+            _inventory.Put(details, _inspected, _view!);
         }
         else
         {
-            _findings.Forget(inspected.Id);
-            _labelled.Remove(inspected.Id);
-            _stacks.Remove(inspected.Id);
-            _inventory.Remove(inspected.Id);
+            Report(id, []);
+            _stacks.Remove(id);
+            _inventory.Remove(id);
         }
-
-        _awaited?.Remove(inspected.Id);
-        PublishInventory();
-        StartSteps();
     }
 
     private void Describe(EngineContainerDetails details)
     {
+        bool isOnMesh = ContainerChecks.IsOnMesh(details, _view!);
         details = details with { Labels = ComposeJob.WithoutPorts(details.Labels) };
         ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;
         bool sharesStack = SharedStacks.Shares(details.NetworkMode);
-        LabelSelection labels = LabelSelection.Of(details.Labels, IsOnMesh(details) || sharesStack ? _options.LabelPrefixes.Add(WatchLabel.Name) : []);
+        ImmutableArray<string> prefixes = isOnMesh || sharesStack ? _options.LabelPrefixes.Add(WatchLabel.Name) : [];
+        LabelSelection labels = LabelSelection.Of(details.Labels, prefixes);
         if (sharesStack)
         {
             _stacks.Put(details, [.. ports.Take(ExposedPorts.RangesMax)], labels.Replicated);
@@ -326,9 +243,8 @@ internal sealed class DescribeActor : WorkQueueActor
 
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
-        NetworkRecord[] networks = NetworksOf(details);
-        _findings.Put(details, labels, networks, IsOnMesh(details), stackOwner);
-        ContainerLabels marked = IsOnMesh(details) ? SplitData.Mark(labels.Replicated, details, _processes) : default;
+        Report(details.Id, ContainerChecks.Of(details, labels, stackOwner, _inspected.Engine, _view!));
+        ContainerLabels marked = isOnMesh ? SplitData.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(
                 details, [.. ports.Take(ExposedPorts.RangesMax)], ingress?.Ports ?? [], marked, _view!)];
@@ -349,34 +265,18 @@ internal sealed class DescribeActor : WorkQueueActor
         }
     }
 
-    private NetworkRecord[] NetworksOf(EngineContainerDetails container)
+    private void Report(string id, Problem[] problems)
     {
-        IEnumerable<EndpointId> attached =
-            LabelRequest.Read(EngineNames.NoneMode, container.Labels)?.EndpointsOf(container.Id) ?? [];
-        return
-        [
-            .. from network in _view!.Networks.Values
-               where container.Endpoints.Any(one => _view.Bindings.GetValueOrDefault(one.NetworkId) == network.Id)
-                   || attached.Any(network.Endpoints.ContainsKey)
-               select network.Record,
-        ];
-    }
-
-    private bool IsOnMesh(EngineContainerDetails container) =>
-        container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Endpoints.Any(endpoint => _view!.Bindings.ContainsKey(endpoint.NetworkId));
-
-    /// <summary>A slow start holds the container's lock, so the inspection fails; the start event triggers another.</summary>
-    private void OnNotInspected(NotInspected failed)
-    {
-        _awaited?.Remove(failed.Id);
-        PublishInventory();
-        if (Queue.Failed(failed.Id, Now) >= AttemptsMax)
+        bool hadAny = _problems.Remove(id);
+        if (problems.Length > 0)
         {
-            Queue.Remove(failed.Id);
-            Notify(ContainerProblems.NotInspected.Raise(failed.Id, (container: failed.Id, reason: failed.Reason)));
+            _problems[id] = problems;
         }
 
-        StartSteps();
+        if (hadAny || problems.Length > 0)
+        {
+            _reporter.Report(_problems.Values.SelectMany(some => some));
+        }
     }
 
     private void WatchSignals(string engineRoot)
@@ -400,19 +300,5 @@ internal sealed class DescribeActor : WorkQueueActor
         void Unwatched(string reason) => parent.Tell(new Notice(ContainerProblems.StopsUnwatched.Raise("", reason)), self);
     }
 
-    private void EvaluateSignal(string id, int signal) => Await(
-        _engine.InspectContainerAsync(id, CancellationToken.None),
-        details => new SignalEvaluated(id, details?.StopSignal == signal),
-        _ => new SignalEvaluated(id, IsEnd: false));
-
-    private sealed record Inspected(string Id, EngineContainerDetails? Details);
-
-    private sealed record NotInspected(string Id, string Reason);
-
-    private sealed record NetworkInspected(EngineNetwork[] Found);
-
     private sealed record SignalNoted(string Id);
-
-    /// <param name="IsEnd">The signal is this container's stop signal.</param>
-    private sealed record SignalEvaluated(string Id, bool IsEnd);
 }

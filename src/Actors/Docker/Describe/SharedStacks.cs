@@ -23,12 +23,8 @@ internal sealed class SharedStacks
             ?? (joined.All(char.IsAsciiHexDigit) ? EndpointRecord.ShortId(joined) : joined);
     }
 
-    /// <returns>The containers to inspect, because what is known of them may be stale.</returns>
-    public IEnumerable<string> Compare(EngineListing listing)
-    {
-        string[] running = [.. listing.Containers.Where(container => container.Running && Shares(container.NetworkMode)).Select(container => container.Id)];
-        return [.. running.Where(id => listing.First || !_sharers.ContainsKey(id)), .. _sharers.Keys.Except(running)];
-    }
+    public bool Lacks(EngineContainerDetails container) =>
+        Shares(container.NetworkMode) && !_sharers.ContainsKey(container.Id);
 
     public void Put(EngineContainerDetails container, ImmutableArray<PortRange> ports, ContainerLabels labels)
     {

@@ -40,26 +40,27 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     }
 
     /// <summary>Signals other than SIGTERM and SIGKILL do not always stop a container: they may reload its configuration.</summary>
-    /// <returns>True if the caller must find out whether it is the container's stop signal, and then call <see cref="Drain"/> or <see cref="Undrain"/>.</returns>
-    public bool OnSignal(string id, int signal)
+    /// <param name="stopSignal">The container's own; null if it has not been inspected.</param>
+    public void OnSignal(string id, int signal, int? stopSignal)
     {
         if (!EndpointsToDrain(id).Any())
         {
-            return false;
+            return;
         }
 
         timers.Cancel(id);
-        if (!IsEnd(signal))
+        if (IsEnd(signal) || signal == stopSignal)
         {
-            return true;
+            Drain(id);
         }
-
-        Drain(id);
-        return false;
+        else
+        {
+            Undrain(id);
+        }
     }
 
     /// <summary>Marks the container's endpoints as stopping, from the view: there is no time to inspect it.</summary>
-    public void Drain(string id)
+    private void Drain(string id)
     {
         if (!_stopping.TryAdd(id, clock.MonotonicClock))
         {

@@ -56,10 +56,6 @@ public static class EffectiveLabels
         return CloseMisspelt(effective, image is null ? labels : own);
     }
 
-    /// <summary>Whether a container has one of MeshNet's labels, obeyed or not.</summary>
-    public static bool ConcernMesh(LabelMap labels) =>
-        labels.Keys.Any(LabelNames.IsKnown) || Marked(labels, Inherited).Any();
-
     public static bool IsInherited(LabelMap labels, string label) => labels.ContainsKey(Inherited + label);
 
     /// <summary>The labels that have a key with this prefix, and that key's values.</summary>

@@ -1,29 +1,19 @@
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Networks;
 
-namespace MeshNet.Actors.Docker.References;
+namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Resolves the networks that the engine's containers refer to, running or not: by engine id once started, otherwise by name, or by label. A pure function of the listing
 /// and the view.
 /// </summary>
-public sealed class NetworkReferences
+/// <param name="networks">The engine's, of all drivers, by id.</param>
+public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNetwork> networks, MeshView view)
 {
-    private readonly SortedDictionary<string, EngineNetwork> _networks;
-    private readonly MeshView _view;
-
-    /// <param name="networks">The engine's, of all drivers.</param>
     public NetworkReferences(IEnumerable<EngineNetwork> networks, MeshView view)
-        : this(new SortedDictionary<string, EngineNetwork>(StringComparer.Ordinal), view)
+        : this(networks.ToImmutableSortedDictionary(one => one.Id, one => one, StringComparer.Ordinal), view)
     {
-        foreach (EngineNetwork network in networks)
-        {
-            _networks[network.Id] = network;
-        }
     }
-
-    /// <param name="networks">The engine's networks by id; not copied.</param>
-    internal NetworkReferences(SortedDictionary<string, EngineNetwork> networks, MeshView view) => (_networks, _view) = (networks, view);
 
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
     public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(IEnumerable<EngineContainer> containers)
@@ -60,8 +50,8 @@ public sealed class NetworkReferences
     {
         foreach (EngineReference reference in container.References.Where(IsDangling))
         {
-            EngineNetwork? present = _networks.Values.FirstOrDefault(network =>
-                network.Name == reference.NetworkName && network.Driver == EngineNames.Driver && _view.Bindings.ContainsKey(network.Id));
+            EngineNetwork? present = networks.Values.FirstOrDefault(network =>
+                network.Name == reference.NetworkName && network.Driver == EngineNames.Driver && view.Bindings.ContainsKey(network.Id));
             if (present is not null)
             {
                 yield return (reference, present);
@@ -72,8 +62,8 @@ public sealed class NetworkReferences
     /// <summary>A pruned network loses its binding, and is mirrored again, before Docker reports its end.</summary>
     private bool IsDangling(EngineReference reference) =>
         reference.NetworkId.Length > 0
-        && _networks.GetValueOrDefault(reference.NetworkId) is null or { Driver: EngineNames.Driver }
-        && !_view.Bindings.ContainsKey(reference.NetworkId);
+        && networks.GetValueOrDefault(reference.NetworkId) is null or { Driver: EngineNames.Driver }
+        && !view.Bindings.ContainsKey(reference.NetworkId);
 
     /// <summary>The container's networks, each with its static address, if any.</summary>
     private IEnumerable<(NetworkId Network, uint? Fixed)> NetworksOf(EngineContainer container)
@@ -82,7 +72,7 @@ public sealed class NetworkReferences
         {
             if (Resolve(reference) is { } network)
             {
-                yield return (network, IPAddress.TryParse(reference.FixedAddress, out IPAddress? wanted) ? _view.Networks[network].Record.HolderOf(wanted) : null);
+                yield return (network, IPAddress.TryParse(reference.FixedAddress, out IPAddress? wanted) ? view.Networks[network].Record.HolderOf(wanted) : null);
             }
             else if (Ipv4.TryParse(reference.FixedAddress, out uint address) && IpamOnlyOf(reference) is { } ipamOnlyNetwork)
             {
@@ -91,7 +81,7 @@ public sealed class NetworkReferences
         }
 
         LabelRequest? request = LabelRequest.Read(container.NetworkMode, container.Labels);
-        foreach (NetworkView network in (request?.Networks ?? []).Select(_view.Networks.Values.OpenByName).OfType<NetworkView>())
+        foreach (NetworkView network in (request?.Networks ?? []).Select(view.Networks.Values.OpenByName).OfType<NetworkView>())
         {
             yield return (network.Id, request!.Addresses.Select(network.Record.HolderOf).FirstOrDefault(address => address is not null));
         }
@@ -99,26 +89,26 @@ public sealed class NetworkReferences
 
     /// <summary>The address space of another driver's network that uses our IPAM.</summary>
     private NetworkId? IpamOnlyOf(EngineReference reference) =>
-        (_networks.GetValueOrDefault(reference.NetworkId) ?? _networks.Values.FirstOrDefault(network => network.Name == reference.NetworkName)) is { } known
+        (networks.GetValueOrDefault(reference.NetworkId) ?? networks.Values.FirstOrDefault(network => network.Name == reference.NetworkName)) is { } known
         && known.Driver != EngineNames.Driver
-        && _view.Bindings.TryGetValue(known.Id, out NetworkId space)
+        && view.Bindings.TryGetValue(known.Id, out NetworkId space)
             ? space
             : null;
 
     private NetworkId? Resolve(EngineReference reference)
     {
-        if (_view.Bindings.TryGetValue(reference.NetworkId, out NetworkId bound))
+        if (view.Bindings.TryGetValue(reference.NetworkId, out NetworkId bound))
         {
-            return _view.Networks.TryGetValue(bound, out NetworkView? network) && !network.Closing ? bound : null;
+            return view.Networks.TryGetValue(bound, out NetworkView? network) && !network.Closing ? bound : null;
         }
 
-        bool isAnothers = _networks.TryGetValue(reference.NetworkId, out EngineNetwork? known)
+        bool isAnothers = networks.TryGetValue(reference.NetworkId, out EngineNetwork? known)
             ? known.Driver != EngineNames.Driver
-            : _networks.Values.Any(network => network.Name == reference.NetworkName && network.Driver != EngineNames.Driver);
+            : networks.Values.Any(network => network.Name == reference.NetworkName && network.Driver != EngineNames.Driver);
         return isAnothers ? null : OpenByName(reference.NetworkName);
     }
 
-    private NetworkId? OpenByName(string name) => _view.Networks.Values.OpenByName(name)?.Id;
+    private NetworkId? OpenByName(string name) => view.Networks.Values.OpenByName(name)?.Id;
 
     private sealed record Users(SortedSet<string> Names, SortedSet<uint> Fixed, SortedSet<string> VirtualIps);
 }

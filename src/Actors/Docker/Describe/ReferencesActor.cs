@@ -1,75 +1,60 @@
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Repair;
 
-namespace MeshNet.Actors.Docker.References;
+namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Reports to the mesh which networks local containers refer to, running or not, so that no other host removes them
 /// (R13), and to the repairer the references that a recreated network has left stale (R14). While the engine is down,
 /// the mesh keeps the last report.
 /// </summary>
-internal sealed class ReferencesActor : TaskActor
+internal sealed class ReferencesActor : MatchingActor
 {
-    private readonly IEngine _engine;
     private readonly IActorRef _mesh;
     private readonly IActorRef _repair;
-    private readonly SortedDictionary<string, EngineNetwork> _networks = new(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, EngineNetwork>? _networks;
     private ImmutableSortedDictionary<string, EngineContainer> _containers = ContainerTable.Empty.ById;
     private MeshView? _view;
     private bool _isListed;
     private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
 
-    public ReferencesActor(IEngine engine, IActorRef mesh, IActorRef repair)
+    public ReferencesActor(IActorRef mesh, IActorRef repair)
     {
-        _engine = engine;
         _mesh = mesh;
         _repair = repair;
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ => { });
-        Receive<EngineEvent>(OnEvent);
+        Receive<InspectedContainers>(OnInspected);
         Receive<ContainerTable>(OnContainers);
-        Receive<NetworkSeen>(OnNetworkSeen);
         Receive<MeshView>(OnView);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _reported = null);
-        Receive<ListingWanted>(Context.Parent.Tell);
     }
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         _mesh.Tell(GetMeshView.Instance);
     }
 
+    /// <summary>The inspector's next publication has the listing's networks, and is followed by a report.</summary>
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
         _isListed = true;
+        _networks = null;
+        _containers = listed.Containers.ById;
+
         // Report again after every listing, whatever happened to the last report.
         _reported = null;
-        _containers = listed.Containers.ById;
-        _networks.Clear();
-        foreach (EngineNetwork network in listed.Listing.Networks)
-        {
-            _networks[network.Id] = network;
-        }
-
-        Report();
     }
 
-    private void OnEvent(EngineEvent happened)
+    private void OnInspected(InspectedContainers inspected)
     {
-        switch (happened.Kind)
+        if (inspected.Engine != InspectedContainers.None.Engine && !ReferenceEquals(inspected.Networks, _networks))
         {
-            case EngineEventKind.NetworkCreated:
-                Await(
-                    _engine.InspectNetworkAsync(happened.NetworkId, CancellationToken.None),
-                    network => new NetworkSeen(network),
-                    _ => new ListingWanted());
-                break;
-            case EngineEventKind.NetworkDestroyed:
-                _networks.Remove(happened.NetworkId);
-                Report();
-                break;
+            _networks = inspected.Networks;
+            Report();
         }
     }
 
@@ -78,15 +63,6 @@ internal sealed class ReferencesActor : TaskActor
         if (!ReferenceEquals(table.ById, _containers))
         {
             _containers = table.ById;
-            Report();
-        }
-    }
-
-    private void OnNetworkSeen(NetworkSeen seen)
-    {
-        if (seen.Network is { } network)
-        {
-            _networks[network.Id] = network;
             Report();
         }
     }
@@ -109,7 +85,7 @@ internal sealed class ReferencesActor : TaskActor
 
     private void Report()
     {
-        if (_view is null || !_isListed)
+        if (_view is null || _networks is null || !_isListed)
         {
             return;
         }
@@ -132,6 +108,4 @@ internal sealed class ReferencesActor : TaskActor
         ];
         _repair.Tell(stale);
     }
-
-    private sealed record NetworkSeen(EngineNetwork? Network);
 }
