@@ -13,8 +13,8 @@ public sealed class Cycles
         ["Protocol"] = "Bridges Clients Endpoints Epochs Expose Ipam Keys Membership Mesh Networks Ownership "
             + "Replication",
         ["Actors"] = ". Dns Docker Docker/Describe Docker/Inspect Docker/Labels Docker/Local Docker/Mirror "
-            + "Docker/Repair Driver "
-            + "Expose Firewall GatewayBridge Gossip HostSubnets Membership MeshNode Paths Transport Transport/Sealing",
+            + "Docker/Repair Driver Expose Firewall GatewayBridge Gossip HostSubnets Membership MeshNode Paths "
+            + "Transport Transport/Sealing",
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;

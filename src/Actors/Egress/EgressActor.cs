@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;

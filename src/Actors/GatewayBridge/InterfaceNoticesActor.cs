@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.GatewayBridge;

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transit;

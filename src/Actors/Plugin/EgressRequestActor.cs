@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 
 namespace MeshNet.Actors.Plugin;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Policy;

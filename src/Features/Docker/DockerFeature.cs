@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Dns;
 
 namespace MeshNet.Features.Docker;

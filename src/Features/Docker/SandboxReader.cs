@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;

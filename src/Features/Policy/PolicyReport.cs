@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.Policy;
 using MeshNet.Contracts;

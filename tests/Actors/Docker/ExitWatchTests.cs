@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Tests.Dns;
 using MeshNet.Actors.Tests.Support;
 using MeshNet.Protocol.Egress;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Actors.Transit;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;

@@ -5,6 +5,7 @@ using MeshNet.Actors;
 using MeshNet.Actors.Clients;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Edges;
 using MeshNet.Actors.Egress;

@@ -3,6 +3,7 @@ using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.GatewayBridge;

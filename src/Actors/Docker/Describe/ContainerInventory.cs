@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Docker.Describe;

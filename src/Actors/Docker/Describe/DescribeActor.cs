@@ -7,7 +7,7 @@ namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Passes the inspected containers on: their names, aliases, labels and health to the mesh, their networks to DNS, and
-/// their <see cref="ContainerChecks"/> to the status.
+/// their <see cref="DetailsChecks"/> to the status.
 /// </summary>
 internal sealed class DescribeActor : MatchingActor, IWithTimers
 {
@@ -228,7 +228,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
 
     private void Describe(EngineContainerDetails details)
     {
-        bool isOnMesh = ContainerChecks.IsOnMesh(details, _view!);
+        bool isOnMesh = DetailsChecks.IsOnMesh(details, _view!);
         details = details with { Labels = ComposeJob.WithoutPorts(details.Labels) };
         ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
@@ -243,7 +243,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
 
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
-        Report(details.Id, ContainerChecks.Of(details, labels, stackOwner, _inspected.Engine, _view!));
+        Report(details.Id, DetailsChecks.Of(details, labels, stackOwner, _inspected.Engine, _view!));
         ContainerLabels marked = isOnMesh ? SplitData.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(

@@ -3,7 +3,7 @@ using MeshNet.Actors.Docker.Labels;
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>The problems of a running container that follow from its details.</summary>
-internal static class ContainerChecks
+internal static class DetailsChecks
 {
     /// <summary>Parts of the names of sandboxed runtimes, of their programs and of their containerd shims.</summary>
     private static readonly ImmutableArray<string> s_sandboxed = ["runsc", "gvisor", "kata"];

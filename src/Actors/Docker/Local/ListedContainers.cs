@@ -2,7 +2,7 @@ using MeshNet.Actors.Dns;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// Follows the running containers that have an egress list by their processes. Docker tells a plugin nothing about a

@@ -4,7 +4,7 @@ using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// This host's containers on mesh networks. <see cref="LocalContainersActor"/> publishes it on the event stream after

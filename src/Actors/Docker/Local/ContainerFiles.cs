@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// Tells from Docker's files which containers have a restriction, while its API is too busy to give their labels. The

@@ -4,7 +4,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol.Egress;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// Publishes <see cref="LocalContainers"/>: each container's labels, process, namespace and links, from whichever of

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>What is known about this host's endpoints, which exist before Docker says whose they are.</summary>
 internal sealed class TrackedEndpoints

@@ -4,7 +4,7 @@ using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// The stored labels of the containers that have a policy or an egress list, or are watched. After a boot, Docker

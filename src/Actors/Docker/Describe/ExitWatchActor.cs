@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>Reports containers that have exited without word from the engine, because it is down or hangs. Their next inspection undoes a wrong report.</summary>
 internal sealed class ExitWatchActor : MatchingActor, IWithTimers, IBlocks

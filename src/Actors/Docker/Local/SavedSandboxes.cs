@@ -1,7 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
 
-namespace MeshNet.Actors.Docker;
+namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// The endpoints' namespaces, which Docker names only once, so they are saved for the next daemon (ADR 43). A failure
