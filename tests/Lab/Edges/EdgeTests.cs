@@ -24,6 +24,8 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
             await Serves(port, name);
             string seen = (await Nat[host].In(name, "curl", "-sS", "-m", "9", $"{Outside}/cgi-bin/address")).Output;
             Assert.Equal(Server.Address, seen);
+            _ = (await Nat[host].In(name, "dig", $"{name}.example")).Output;
+            Assert.Contains($" {name}.example from {Server.Address}", await File.ReadAllTextAsync(Nat.Lab.DnsLog));
             using IngressFlows inbound = await IngressFlows.Open(Nat.Lab, Server, Nat[host], name, port + 1);
             using IngressFlows outbound = await IngressFlows.Open(
                 await Nat[host].NetworkNamespaceOf(name),

@@ -59,20 +59,45 @@ public sealed class LookupTests(LookupTests.Sites sites) : NatTest(sites), IClas
     }
 
     [LongFact]
-    public async Task A_container_keeps_its_neighbours_on_a_bridge_and_its_first_lookup_stays_in()
+    public async Task A_container_keeps_its_neighbours_on_a_bridge_with_or_without_a_mesh_network()
     {
-        Afterwards(() => Shell("docker rm -f db both; docker network rm local"));
+        Afterwards(() => Shell("docker rm -f db both apart plain; docker network rm local"));
         await Shell($"""
             docker network create local
             docker run -d --name db --network local lab httpd -f -h /var/www
             docker create --name both --network local -l meshnet.egress=none lab sleep 1000
             docker network connect {NatLab.Network} both
             docker start both
+            docker run -d --name apart --network local -l 'meshnet.egress=outside.example tcp/80' lab sleep 1000
+            docker run -d --name plain -l meshnet.egress=none lab sleep 1000
             """);
 
-        await Shell("docker exec both curl -sS -m 5 db db.local");
-        await Shell($"! docker run --rm --network {NatLab.Network} -l meshnet.egress=none lab nslookup first.example.");
+        await Shell("docker exec both curl -sS -m 5 db.local; docker exec apart curl -sS -m 5 db outside.example");
+        Assert.Equal(["", "", ""], await Task.WhenAll(SourcesOf("both"), SourcesOf("apart"), SourcesOf("plain")));
+        foreach (string network in new[] { NatLab.Network, "local", "bridge" })
+        {
+            await Shell($"! docker run --rm --network {network} -l meshnet.egress=none lab nslookup first.example.");
+        }
+
         Assert.Equal("", SourcesInLog("first.example"));
+    }
+
+    [LongFact]
+    public async Task A_list_restricts_the_lookups_of_a_labelled_container_and_of_one_with_its_own_server()
+    {
+        const string List = "meshnet.egress=outside.example tcp/80";
+        Afterwards(() => Shell("docker rm -f labelled chosen"));
+        await Shell($"""
+            docker run -d --name labelled --network none -l meshnet.network={NatLab.Network} -l '{List}' lab sleep 1000
+            docker run -d --name chosen --network {NatLab.Network} --dns {Outside} -l '{List}' lab sleep 1000
+            """);
+
+        await Shows("docker exec labelled curl -sS -m 3 outside.example", "hello from outside");
+        await Shows("docker exec chosen curl -sS -m 3 outside.example", "hello from outside");
+        Assert.Equal(["", ""], await Task.WhenAll(SourcesOf("labelled"), SourcesOf("chosen")));
+
+        await KillDaemon(Home);
+        Assert.Equal(["", ""], await Task.WhenAll(SourcesOf("labelled"), SourcesOf("chosen")));
     }
 
     [LongFact]
