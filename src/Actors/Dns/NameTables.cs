@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Dns;
 
@@ -50,7 +51,7 @@ internal sealed class NameTables
     /// <summary>Containers that were only registered, or were removed without having run, do not change a network's names.</summary>
     private static bool HaveSameNames(NetworkView former, NetworkView now) =>
         ReferenceEquals(former.Record, now.Record) && ReferenceEquals(former.Endpoints, now.Endpoints)
-        && former.VirtualIps == now.VirtualIps;
+        && former.VirtualIps == now.VirtualIps && NetworkView.HaveSameServices(former, now);
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
     public NameTable Table(Sandbox sandbox, RunningContainers running)
@@ -63,6 +64,7 @@ internal sealed class NameTables
             sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty)
         {
             Lookups = sandbox.Lookups,
+            Project = ProjectOf(sandbox),
         };
     }
 
@@ -81,5 +83,18 @@ internal sealed class NameTables
         }
 
         return known.Names;
+    }
+
+    /// <inheritdoc cref="NameTable.Project"/>
+    private string? ProjectOf(Sandbox sandbox)
+    {
+        EndpointRecord[] described =
+        [
+            .. from own in sandbox.Endpoints
+               let record = _view?.Networks.GetValueOrDefault(own.Value)?.Endpoints.GetValueOrDefault(own.Key)?.Record
+               where record is { Health: not EndpointHealth.Joining }
+               select record,
+        ];
+        return described.Select(record => record.Labels.Find(ComposeNames.ProjectLabel) ?? "").Max();
     }
 }

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Docker.Api;
 
 /// <summary>What the Docker API serves at one moment.</summary>
@@ -11,6 +13,9 @@ internal sealed record CatalogSnapshot(MeshView View, ImmutableSortedDictionary<
 internal sealed class ContainerCatalog
 {
     private readonly Dictionary<string, SortedSet<(NetworkId Network, EndpointId Endpoint)>> _endpoints = new(StringComparer.Ordinal);
+
+    /// <summary>The endpoints of containers that keep data on their host, by network and service.</summary>
+    private readonly Dictionary<(NetworkId, string), Dictionary<EndpointId, EndpointView>> _copies = [];
 
     /// <summary>Null before the first view.</summary>
     public CatalogSnapshot? Current { get; private set; }
@@ -28,6 +33,12 @@ internal sealed class ContainerCatalog
             foreach (ItemChange<EndpointId, EndpointView> change in NetworkView.EndpointChanges(before, now))
             {
                 Index(network, change, touched);
+                IndexCopy(network, change, touched);
+            }
+
+            if (!NetworkView.HaveSameServices(before, now))
+            {
+                touched.UnionWith(_copies.Values.SelectMany(copies => copies.Values).SelectMany(ContainersOf));
             }
         }
 
@@ -64,6 +75,32 @@ internal sealed class ContainerCatalog
         }
     }
 
+    /// <summary>A copy that comes or goes can change which of the others this host's proxies use.</summary>
+    private void IndexCopy(NetworkId network, ItemChange<EndpointId, EndpointView> change, SortedSet<string> touched)
+    {
+        if (change.Old is not null && DataCopies.ServiceOf(change.Old) is { } left)
+        {
+            _copies[(network, left)].Remove(change.Key);
+            touched.UnionWith(_copies[(network, left)].Values.SelectMany(ContainersOf));
+            if (_copies[(network, left)].Count == 0)
+            {
+                _copies.Remove((network, left));
+            }
+        }
+
+        if (change.New is not null && DataCopies.ServiceOf(change.New) is { } joined)
+        {
+            _copies.TryAdd((network, joined), []);
+            _copies[(network, joined)].Add(change.Key, change.New);
+            touched.UnionWith(_copies[(network, joined)].Values.SelectMany(ContainersOf));
+        }
+    }
+
+    private bool IsOtherCopy(MeshView view, NetworkView network, EndpointView endpoint) =>
+        DataCopies.ServiceOf(endpoint) is { } service
+        && DataCopies.HostFor(view.Self, network, _copies[(network.Id, service)].Values) is { } host
+        && host != endpoint.Owner;
+
     private static IEnumerable<string> ContainersOf(EndpointView? endpoint) =>
         endpoint is null ? [] : EndpointUser.Of(endpoint).Select(user => user.ContainerId).Distinct(StringComparer.Ordinal);
 
@@ -75,7 +112,7 @@ internal sealed class ContainerCatalog
             .. from key in _endpoints.GetValueOrDefault(id) ?? []
                let network = view.Networks[key.Network]
                let endpoint = network.Endpoints[key.Endpoint]
-               where endpoint is { IsOnDeadHost: false, Rival: null }
+               where endpoint is { IsOnDeadHost: false, Rival: null } && !IsOtherCopy(view, network, endpoint)
                select (endpoint.Owner, new ContainerAttachment(network.Id, network.Record, endpoint.Id, endpoint.Record)),
         ];
         ILookup<EndpointHealth, ContainerAttachment> byHealth = reachable.ToLookup(one => one.Attachment.Endpoint.Health, one => one.Attachment);

@@ -17,11 +17,27 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <limit of="Networks" beyond="the higher ones are not protected while their containers are stopped">Fixed addresses per network and host</limit>
     public const int FixedMax = 4096;
 
+    /// <limit of="Networks" beyond="the last ones in the alphabet do not keep their names while they are stopped">
+    /// Bytes in the names of one host's Compose services on a network
+    /// </limit>
+    public const int ServiceBytesMax = 16 * 1024;
+
+    private const int ServiceBytesMin = 6;
+
     /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>
     public ValueArray<uint> Fixed { get; init; } = [];
 
     /// <summary>The names for which they want a virtual IP, sorted and in lower case. Since 0.4.0.</summary>
     public ValueArray<string> VirtualIps { get; init; } = [];
+
+    /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>
+    public ValueArray<ComposeService> Services { get; init; } = [];
+
+    public NetworkUse WithServices(IEnumerable<ComposeService> sorted)
+    {
+        int bytes = 0;
+        return this with { Services = [.. sorted.TakeWhile(one => (bytes += one.TextBytes) <= ServiceBytesMax)] };
+    }
 
     public static NetworkUse Of(IEnumerable<string> containers)
     {
@@ -40,9 +56,18 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
             writer.UInt32(address);
         }
 
-        if (!VirtualIps.IsEmpty)
+        if (!VirtualIps.IsEmpty || !Services.IsEmpty)
         {
             writer.Texts(VirtualIps);
+        }
+
+        if (!Services.IsEmpty)
+        {
+            writer.Varint((ulong)Services.Length);
+            foreach (ComposeService service in Services)
+            {
+                service.Write(writer);
+            }
         }
 
         return writer.ToArray();
@@ -58,6 +83,13 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
             addresses[index] = reader.UInt32();
         }
 
-        return use with { Fixed = [.. addresses], VirtualIps = reader.AtEnd ? [] : [.. reader.Texts()] };
+        use = use with { Fixed = [.. addresses], VirtualIps = reader.AtEnd ? [] : [.. reader.Texts()] };
+        ComposeService[] services = new ComposeService[reader.AtEnd ? 0 : reader.Count(ServiceBytesMin)];
+        for (int index = 0; index < services.Length; index++)
+        {
+            services[index] = ComposeService.Read(ref reader);
+        }
+
+        return use with { Services = [.. services] };
     }
 }

@@ -108,6 +108,12 @@ public sealed record NetworkView(
     public IEnumerable<(uint Address, string Name)> NamedAddresses =>
         Record.Excluded.Concat(VirtualIps.Select(vip => (vip.Address, vip.Name)));
 
+    public static bool HaveSameServices(NetworkView? former, NetworkView? now) =>
+        ReferenceEquals(former?.Uses, now?.Uses) || ServicesOf(former).SequenceEqual(ServicesOf(now));
+
+    private static IEnumerable<(NodeId, ComposeService)> ServicesOf(NetworkView? network) =>
+        network?.Uses.SelectMany(use => use.Value.Services, (use, service) => (use.Key, service)) ?? [];
+
     /// <summary>The changes to a network's endpoints between two views. Null means a view without the network.</summary>
     public static IReadOnlyList<ItemChange<EndpointId, EndpointView>> EndpointChanges(NetworkView? former, NetworkView? now) =>
         ReferenceEquals(former?.Endpoints, now?.Endpoints) ? [] : (now?.Endpoints ?? EndpointView.None).ChangesSince(former?.Endpoints ?? EndpointView.None);

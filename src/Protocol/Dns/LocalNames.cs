@@ -6,28 +6,32 @@ namespace MeshNet.Protocol.Dns;
 /// </summary>
 public sealed class LocalNames
 {
-    public static readonly LocalNames Empty = new(ImmutableSortedDictionary.Create<NameText, ImmutableArray<string>>(NameText.Order));
+    public static readonly LocalNames Empty = new(
+        ImmutableSortedDictionary.Create<NameText, ImmutableArray<LocalName>>(NameText.Order));
 
-    /// <summary>By name in lower case: a network's name once for each container that has the name there.</summary>
-    private readonly ImmutableSortedDictionary<NameText, ImmutableArray<string>> _networks;
+    /// <summary>By name in lower case, once for each container and network.</summary>
+    private readonly ImmutableSortedDictionary<NameText, ImmutableArray<LocalName>> _networks;
 
-    private LocalNames(ImmutableSortedDictionary<NameText, ImmutableArray<string>> networks) => _networks = networks;
+    private LocalNames(ImmutableSortedDictionary<NameText, ImmutableArray<LocalName>> networks) => _networks = networks;
 
     public IEnumerable<string> All => _networks.Keys.Select(name => $"{name}");
 
     /// <param name="name">In lower case.</param>
-    public ImmutableArray<string> NetworksWith(NameText name) => _networks.GetValueOrDefault(name, []);
+    public ImmutableArray<LocalName> Holders(NameText name) => _networks.GetValueOrDefault(name, []);
 
-    public LocalNames With(string name, string network)
+    public LocalNames With(string name, string network, uint? address = null)
     {
         NameText key = NameComparer.Fold(name);
-        return new(_networks.SetItem(key, NetworksWith(key).Add(network)));
+        return new(_networks.SetItem(key, Holders(key).Add(new(network, address))));
     }
 
-    public LocalNames Without(string name, string network)
+    public LocalNames Without(string name, string network, uint? address = null)
     {
         NameText key = NameComparer.Fold(name);
-        ImmutableArray<string> rest = NetworksWith(key).Remove(network);
+        ImmutableArray<LocalName> rest = Holders(key).Remove(new(network, address));
         return new(rest.IsEmpty ? _networks.Remove(key) : _networks.SetItem(key, rest));
     }
 }
+
+/// <param name="Address">The container's IPv4 address on that network; null if it has none.</param>
+public readonly record struct LocalName(string Network, uint? Address);

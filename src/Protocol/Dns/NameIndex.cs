@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>One network's endpoints by name and by address. Immutable, and built incrementally from an earlier index.</summary>
@@ -109,6 +111,9 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     /// <summary>A cache. A race between threads may lose an entry.</summary>
     private ImmutableSortedDictionary<NodeId, NamedEndpoints> _byHost = ImmutableSortedDictionary<NodeId, NamedEndpoints>.Empty;
 
+    /// <summary>A cache of the last result of <see cref="OfOneCopy"/>.</summary>
+    private Copy? _copy;
+
     /// <summary>A cache of the last result of <see cref="Nearest"/>.</summary>
     private Tier? _nearest;
 
@@ -125,6 +130,11 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
 
     /// <summary>At least one of them is healthy.</summary>
     public bool HasHealthy => Answer.AreHealthy;
+
+    /// <summary>By Compose project; the key is empty for containers without one.</summary>
+    public ImmutableSortedDictionary<string, NamedEndpoints> ByProject => field ??= endpoints
+        .GroupBy(endpoint => endpoint.Record.Labels.Find(ComposeNames.ProjectLabel) ?? "")
+        .ToImmutableSortedDictionary(own => own.Key, own => new NamedEndpoints([.. own]), StringComparer.Ordinal);
 
     /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>
     private Found Answer => field ??= Find();
@@ -159,6 +169,24 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
         return nearest.Endpoints;
     }
 
+    /// <summary>If they keep data on several hosts, those on the host that this client must use.</summary>
+    public NamedEndpoints OfOneCopy(NodeId client, NetworkView network)
+    {
+        if (!Answer.KeepData)
+        {
+            return this;
+        }
+
+        Copy? copy = _copy;
+        if (copy is null || copy.Client != client || !ReferenceEquals(copy.Uses, network.Uses))
+        {
+            copy = new(client, network.Uses, DataCopies.HostFor(client, network, endpoints));
+            _copy = copy;
+        }
+
+        return copy.Host is { } host ? On(host) : this;
+    }
+
     public NamedEndpoints With(EndpointView endpoint) => new(endpoints.Insert(IndexOf(endpoint), endpoint));
 
     /// <param name="endpoint">One of them.</param>
@@ -186,7 +214,8 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
             [.. best.Select(endpoint => endpoint.Address)],
             [.. best.Where(one => !one.Record.Labels.Has(ContainerLabels.Ipv6Off)).Select(one => one.Address)],
             AreJoining: best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining),
-            AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, 0));
+            AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, 0),
+            KeepData: endpoints.Any(endpoint => endpoint.Record.Labels.Has(ContainerLabels.LocalData)));
     }
 
     /// <summary>The smallest is the best.</summary>
@@ -211,8 +240,10 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
         return low;
     }
 
+    private sealed record Copy(NodeId Client, ImmutableSortedDictionary<NodeId, NetworkUse> Uses, NodeId? Host);
+
     private sealed record Tier(HostLabels Hosts, NamedEndpoints Endpoints);
 
     private sealed record Found(
-        ImmutableArray<uint> Addresses, ImmutableArray<uint> WithIpv6, bool AreJoining, bool AreHealthy);
+        ImmutableArray<uint> Addresses, ImmutableArray<uint> WithIpv6, bool AreJoining, bool AreHealthy, bool KeepData);
 }

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>The DNS records visible to a sandbox: the containers of its networks. Immutable and thread-safe.</summary>
-public sealed class NameTable
+public sealed partial class NameTable
 {
     /// <summary>The domain of <c>CONTAINER.NETWORK.meshnet.internal</c>. Its names are never forwarded.</summary>
     public const string Domain = "meshnet.internal";
@@ -27,6 +27,9 @@ public sealed class NameTable
 
     public ContainerDns Container { get; }
 
+    /// <summary>The container's Compose project: empty if it has none, and null until the mesh knows.</summary>
+    public string? Project { get; init; } = "";
+
     /// <summary>Null if no egress list affects the container's lookups.</summary>
     public LookupRules? Lookups { get; init; }
 
@@ -50,8 +53,12 @@ public sealed class NameTable
     /// <summary>Whether the name is one of <see cref="EngineNames"/>.</summary>
     public bool HasLocal(string name) => IsLocal(name, before: null) || Container.LocalLinks.Contains(name);
 
-    /// <summary>Whether a local network may turn out to take precedence for this name, once the engine has reported on the container.</summary>
-    public bool IsUndecided(NameText name) => Container.IsPending && (Container.AreLocalNamesPending || !_localNames.NetworksWith(name).IsEmpty);
+    /// <summary>Whether the answer depends on the container's project or local networks, which are to come.</summary>
+    public bool IsUndecided(NameText name)
+    {
+        bool mayBeLocal = Container.AreLocalNamesPending || !_localNames.Holders(name).IsEmpty;
+        return (Container.IsPending && mayBeLocal) || ((Container.IsPending || Project is null) && IsContested(name));
+    }
 
     /// <summary>The VIPs of the sandbox's networks.</summary>
     public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIps)];
@@ -81,6 +88,11 @@ public sealed class NameTable
             return question.Name.Span is Domain ? NameAnswer.NoData : NameAnswer.Unknown;
         }
 
+        if (IsProjects(question.Name))
+        {
+            return FindInProject(question.Name, question.Type, service: null);
+        }
+
         // An upstream AAAA would bypass the overlay. MX is empty as in Docker, so that mail goes to the container.
         if (Locate(question.Name) is { } place)
         {
@@ -89,7 +101,13 @@ public sealed class NameTable
                 : NameAnswer.NoData with { MayBePublic = question.Type != DnsType.Mx && MayBePublic(question.Name) };
         }
 
-        if (ServiceName.TryParse(question.Name, out ServiceName service) && Locate(service.Host) is { } host)
+        bool isService = ServiceName.TryParse(question.Name, out ServiceName service);
+        if (isService && IsProjects(service.Host))
+        {
+            return FindInProject(service.Host, question.Type, service);
+        }
+
+        if (isService && Locate(service.Host) is { } host)
         {
             NameAnswer served = question.Type is DnsType.Srv or DnsType.Any
                 ? InDomainOf(question.Name, host.Network.Serving(host.Name, service))
@@ -153,7 +171,7 @@ public sealed class NameTable
     /// <returns>Null also for a name that Docker's resolver has to answer.</returns>
     private (NetworkNames Network, NameText Name)? Locate(NameText asked)
     {
-        NameText name = _links.TryGetValue(asked, out string? linked) ? linked : asked;
+        NameText name = Linked(asked);
         foreach (NetworkNames network in _networks)
         {
             if (network.HasPlain(name))
@@ -211,7 +229,20 @@ public sealed class NameTable
     {
         foreach (NetworkRank local in Container.LocalNetworks)
         {
-            if (_localNames.NetworksWith(name).Contains(local.Name) && (before is null || NetworkRank.Order.Compare(local, RankOf(before)) < 0))
+            if (HasHolder(name, local.Name) && (before is null || NetworkRank.Order.Compare(local, RankOf(before)) < 0))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool HasHolder(NameText name, string network)
+    {
+        foreach (LocalName holder in _localNames.Holders(name))
+        {
+            if (holder.Network == network)
             {
                 return true;
             }

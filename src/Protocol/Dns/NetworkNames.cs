@@ -17,6 +17,7 @@ public sealed class NetworkNames
     private readonly bool _answersOne;
     private readonly NameIndex _former;
     private readonly Lazy<NameIndex> _index;
+    private readonly ServiceNames _services;
 
     /// <summary>The auxiliary address or virtual IP that each name resolves to, by name in lower case.</summary>
     private readonly ImmutableSortedDictionary<NameText, Auxiliary> _auxiliary;
@@ -34,6 +35,7 @@ public sealed class NetworkNames
         Name = NameComparer.Fold(view.Record.Name);
         _answersOne = view.Record.DriverOptions.EndpointMode == EndpointMode.One;
         _former = known;
+        _services = former?._services.Next(view.Uses) ?? new(view.Uses);
         _index = new(() => known.Next(view.Endpoints));
         _auxiliary = view.NamedAddresses.DistinctBy(excluded => NameComparer.Fold(excluded.Name))
             .ToImmutableSortedDictionary(excluded => (NameText)NameComparer.Fold(excluded.Name), excluded => new Auxiliary(excluded.Address), NameText.Order);
@@ -57,10 +59,49 @@ public sealed class NetworkNames
 
     /// <summary>The addresses of all containers with the name; empty if there are none.</summary>
     /// <param name="name">In lower case, without the network suffix.</param>
-    public ImmutableArray<uint> Find(NameText name) => Select(name).Addresses;
+    /// <param name="project">Only the containers of this Compose project count; null for all.</param>
+    public ImmutableArray<uint> Find(NameText name, string? project = null) => Select(name, project).Addresses;
+
+    /// <summary>The name without <c>tasks.</c> or <c>nearest.</c> before it.</summary>
+    public static NameText Bare(NameText name) => name.Span switch
+    {
+        var text when text.StartsWith(AllOf, StringComparison.Ordinal) => name[AllOf.Length..],
+        var text when text.StartsWith(Nearest, StringComparison.Ordinal) => name[Nearest.Length..],
+        _ => name,
+    };
+
+    /// <summary>Whether a project has the name here, or on one of these local networks, running or not.</summary>
+    public bool IsOf(string project, NameText name, ImmutableArray<NetworkRank> localNetworks)
+    {
+        foreach ((NodeId host, ComposeService service) in _services[name])
+        {
+            if (service.Project == project && (service.Bridge.Length == 0 || IsLocal(host, service, localNetworks)))
+            {
+                return true;
+            }
+        }
+
+        return _index.Value[name].ByProject.ContainsKey(project);
+    }
+
+    /// <summary>The local networks on which a project has the name.</summary>
+    public IEnumerable<string> BridgesOf(string project, NameText name) =>
+        from one in _services[name]
+        where one.Host == _hosts.Self && one.Service.Project == project
+        select one.Service.Bridge;
+
+    /// <summary>Whether a container outside the project has the name.</summary>
+    public bool HasOutside(string project, NameText name) => _index.Value[name].ByProject is var projects
+        && projects.Count > (projects.ContainsKey(project) ? 1 : 0);
+
+    public bool HasOnThisHost(NameText name) => !_index.Value[name].On(_hosts.Self).Endpoints.IsEmpty;
+
+    /// <summary>Whether a project of this host has the name, and so has a container outside that project.</summary>
+    public bool IsContested(NameText name, ImmutableArray<NetworkNames> networks) => _services[name].Any(one =>
+        one.Host == _hosts.Self && networks.Any(network => network.HasOutside(one.Service.Project, name)));
 
     /// <summary>Whether the name is that of a container or an alias, with or without <c>tasks.</c> before it.</summary>
-    public bool HasPlain(NameText name) => !SelectPlain(name).Addresses.IsEmpty;
+    public bool HasPlain(NameText name) => !SelectPlain(name, project: null).Addresses.IsEmpty;
 
     /// <summary>
     /// VIPs: named addresses whose name is also a container name or alias, sorted by address. A name that got one on
@@ -69,31 +110,33 @@ public sealed class NetworkNames
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
         .. from named in _view.NamedAddresses.DistinctBy(one => one.Address)
-           let containers = _index.Value[NameComparer.Fold(named.Name)].Addresses
+           let containers = _index.Value[NameComparer.Fold(named.Name)].OfOneCopy(_hosts.Self, _view).Addresses
            where !containers.IsEmpty && IsVacant(named.Address)
            orderby named.Address
            select new VirtualIp(named.Address, containers),
     ];
 
     /// <summary>The A answer for a name that <see cref="Find"/> finds.</summary>
-    public NameAnswer Answer(NameText name) =>
+    public NameAnswer Answer(NameText name, string? project = null) =>
         !Record.HasIpv4 ? NameAnswer.NoData
+        : project is not null ? OfContainers(name, project)
         : _auxiliary.TryGetValue(name, out Auxiliary? auxiliary) && IsContainers(name) && IsVacant(auxiliary.Address)
             ? auxiliary.Answer
-        : OfContainers(name);
+        : OfContainers(name, project);
 
     /// <summary>The AAAA answer. VIPs are IPv4 only, so this returns the containers' own addresses.</summary>
-    public NameAnswer AnswerIpv6(NameText name) =>
-        Record.Ipv6 is not null && Select(name).AddressesWithIpv6 is { IsEmpty: false } addresses
-            ? OfContainers(name) with { Addresses = addresses, Ipv6Network = Record }
+    public NameAnswer AnswerIpv6(NameText name, string? project = null) =>
+        Record.Ipv6 is not null && Select(name, project).AddressesWithIpv6 is { IsEmpty: false } addresses
+            ? OfContainers(name, project) with { Addresses = addresses, Ipv6Network = Record }
             : NameAnswer.NoData;
 
     /// <summary>The SRV answer: containers with this name that serve the port.</summary>
-    public NameAnswer Serving(NameText name, ServiceName service)
+    public NameAnswer Serving(NameText name, ServiceName service, string? project = null)
     {
-        if (!_served.TryGetValue(name, out Served? served) || served.Port != service.Port || served.Protocol != service.Protocol)
+        if (!_served.TryGetValue(name, out Served? served) || served.Port != service.Port || served.Protocol != service.Protocol
+            || served.Project != project)
         {
-            served = FindServing(name, service.Protocol.ToString(), service.Port);
+            served = FindServing(name, project, service.Protocol.ToString(), service.Port);
             _served = _served.SetItem(name.ToString(), served);
         }
 
@@ -114,7 +157,7 @@ public sealed class NetworkNames
 
     /// <summary>All names that resolve to an endpoint, in lower case, the container name first.</summary>
     public ImmutableArray<string> NamesOf(EndpointView endpoint) =>
-        [.. NameIndex.NamesOf(endpoint).Where(name => Find(name).Contains(endpoint.Address))];
+        [.. NameIndex.NamesOf(endpoint).Where(name => _index.Value[name].Addresses.Contains(endpoint.Address))];
 
     /// <summary>Whether the name is exactly that of a container or an alias.</summary>
     public bool IsContainers(NameText name) => !_index.Value[name].Addresses.IsEmpty;
@@ -122,35 +165,54 @@ public sealed class NetworkNames
     /// <summary>A container always keeps its packets, even after a host's store was rolled back (R9).</summary>
     private bool IsVacant(uint address) => Holds(address) && _index.Value.HolderOf(address) is null;
 
-    private NamedEndpoints SelectPlain(NameText name) =>
-        !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal) ? _index.Value[name[AllOf.Length..]] : _index.Value[name];
+    private bool IsLocal(NodeId host, ComposeService service, ImmutableArray<NetworkRank> localNetworks) =>
+        host == _hosts.Self && localNetworks.Any(local => local.Name == service.Bridge);
 
-    private NamedEndpoints Select(NameText name)
+    private NamedEndpoints Named(NameText name, string? project) =>
+        project is null
+            ? _index.Value[name]
+            : _index.Value[name].ByProject.GetValueOrDefault(project, NamedEndpoints.None);
+
+    private bool IsList(NameText name) => !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal);
+
+    private NamedEndpoints SelectPlain(NameText name, string? project) => IsList(name)
+        ? Named(name[AllOf.Length..], project)
+        : Named(name, project).OfOneCopy(_hosts.Self, _view);
+
+    private NamedEndpoints Select(NameText name, string? project)
     {
-        if (SelectPlain(name) is { Addresses.IsEmpty: false } plain)
+        if (SelectPlain(name, project) is { Addresses.IsEmpty: false } plain)
         {
             return plain;
         }
 
-        if (name.Span.StartsWith(Nearest, StringComparison.Ordinal) && _index.Value[name[Nearest.Length..]] is { Addresses.IsEmpty: false } all)
+        if (name.Span.StartsWith(Nearest, StringComparison.Ordinal)
+            && Named(name[Nearest.Length..], project).OfOneCopy(_hosts.Self, _view) is { Addresses.IsEmpty: false } all)
         {
             return all.Nearest(_hosts);
         }
 
         int dot = name.Span.LastIndexOf('.');
-        return dot > 0 && _hosts.TryFind(name[(dot + 1)..], out NodeId host) ? SelectPlain(name[..dot]).On(host) : NamedEndpoints.None;
+        if (dot <= 0 || !_hosts.TryFind(name[(dot + 1)..], out NodeId host))
+        {
+            return NamedEndpoints.None;
+        }
+
+        NameText unqualified = name[..dot];
+        return _index.Value[IsList(unqualified) ? unqualified[AllOf.Length..] : unqualified].On(host);
     }
 
-    private NameAnswer OfContainers(NameText name)
+    private NameAnswer OfContainers(NameText name, string? project)
     {
-        NamedEndpoints found = Select(name);
-        bool isList = !IsContainers(name) && name.Span.StartsWith(AllOf, StringComparison.Ordinal);
+        NamedEndpoints found = Select(name, project);
+        bool isList = IsList(name);
         return (_answersOne && !isList ? NameAnswer.OneOf(found.Addresses) : NameAnswer.Of(found.Addresses)) with { IsEarly = !isList && found.AreJoining };
     }
 
-    private Served FindServing(NameText name, string protocol, ushort port) => new(protocol, port,
+    private Served FindServing(NameText name, string? project, string protocol, ushort port) => new(
+        project, protocol, port,
     [
-        .. Find(name).Select(_index.Value.HolderOf).OfType<EndpointView>()
+        .. Find(name, project).Select(_index.Value.HolderOf).OfType<EndpointView>()
             .Where(holder => holder.Record.Ports.Any(ports => ports.Contains(protocol, port)))
             .Select(holder => PointerTo(holder.Address)!).Where(pointer => pointer.Length > 0),
     ]);
@@ -196,5 +258,5 @@ public sealed class NetworkNames
         public NameAnswer Answer { get; } = NameAnswer.Of([Address]);
     }
 
-    private sealed record Served(string Protocol, ushort Port, ImmutableArray<string> Hosts);
+    private sealed record Served(string? Project, string Protocol, ushort Port, ImmutableArray<string> Hosts);
 }

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Protocol.Ingress;
 
 /// <summary>Where a host sends new connections to a service's port.</summary>
@@ -51,8 +53,15 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         };
 
         ValueArray<IngressTarget> Among(IEnumerable<IngressMember> asking) =>
-            Choose(service, [.. asking], view, silent, places);
+            Choose(service, OfOneCopy([.. asking], view), view, silent, places);
     }
+
+    private static IngressMember[] OfOneCopy(IngressMember[] asking, MeshView view) =>
+        asking is [var first, ..]
+        && view.Networks.GetValueOrDefault(first.Network) is { } network
+        && DataCopies.HostFor(view.Self, network, asking.Select(member => member.Endpoint)) is { } host
+            ? [.. asking.Where(member => member.Host == host)]
+            : asking;
 
     /// <summary>
     /// Prefers local containers, which saves a hop, and then those of hosts on the same private network.

@@ -48,7 +48,7 @@ public sealed class OwnUses(MeshContext context)
 
         foreach ((NetworkId network, NetworkUse use) in uses)
         {
-            context.Journal.Put(RecordKey.NetworkUse(network), use.Encode());
+            context.Journal.Put(RecordKey.NetworkUse(network), WithHistory(network, use).Encode());
         }
     }
 
@@ -61,5 +61,25 @@ public sealed class OwnUses(MeshContext context)
                 EndClaim(network);
             }
         }
+    }
+
+    /// <summary>A service keeps its age, and the aliases that Docker tells only while it runs.</summary>
+    private NetworkUse WithHistory(NetworkId network, NetworkUse use)
+    {
+        if (use.Services.IsEmpty)
+        {
+            return use;
+        }
+
+        ValueArray<ComposeService> own =
+            context.Journal.Value(RecordKey.NetworkUse(network)) is { } last ? NetworkUse.Decode(last).Services : [];
+        ILookup<(string, string, string), ComposeService> known =
+            own.ToLookup(one => (one.Project, one.Name, one.Bridge));
+        IEnumerable<NetworkUse> all = context.Table.Network(network)?.Uses.Values ?? [];
+        ulong next = all.SelectMany(one => one.Services).Select(one => one.Since).DefaultIfEmpty().Max() + 1;
+        return use.WithServices(
+            from service in use.Services
+            let former = known[(service.Project, service.Name, service.Bridge)].FirstOrDefault()
+            select service with { Since = former?.Since ?? next, Aliases = service.Aliases ?? former?.Aliases });
     }
 }

@@ -28,7 +28,7 @@ public sealed class InventoryTests : EngineTestKit
         Start();
         Assert.Empty(_published);
         Do(() => Engine.Release("inspect d"));
-        Assert.Equal("alpha", Assert.Single(_published[0].LocalNames.NetworksWith("db")));
+        Assert.Equal("alpha", Assert.Single(_published[0].LocalNames.Holders("db")).Network);
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class InventoryTests : EngineTestKit
         Start();
         Engine.Details[s_db] = Mesh.Details('d', "alpha-db-1");
         Do(() => Engine.Emit(kind, s_bridge, "bridge", s_db));
-        Assert.Empty(_published[^1].LocalNames.NetworksWith("db"));
+        Assert.Empty(_published[^1].LocalNames.Holders("db"));
     }
 
     [Fact]
@@ -63,6 +63,6 @@ public sealed class InventoryTests : EngineTestKit
         Engine.Containers.Clear();
         Engine.Details.Clear();
         Advance(new DockerOptions().ListInterval);
-        Assert.Empty(_published[^1].LocalNames.NetworksWith("db"));
+        Assert.Empty(_published[^1].LocalNames.Holders("db"));
     }
 }

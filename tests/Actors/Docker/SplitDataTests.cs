@@ -50,11 +50,12 @@ public sealed class SplitDataTests : EngineTestKit
 
         ContainerLabels replicated = Assert.Single(Questions<DescribeEndpoint>()).Labels;
         Assert.Equal(mark, replicated.Decode().GetValueOrDefault(ContainerLabels.LocalData));
+        Assert.Equal("shop", replicated.Find("com.docker.compose.project"));
         Assert.Empty(ProblemBoard.Of(Sys).Reported);
     }
 
     [Fact]
-    public void A_service_has_one_notice_while_two_live_hosts_of_a_network_have_its_data()
+    public void A_service_has_one_problem_while_two_hosts_of_a_network_have_its_data()
     {
         Put(Front, '1', Mesh.Self, "shop/db");
         Put(Front, '2', Mesh.Self, "shop/db");
@@ -64,12 +65,15 @@ public sealed class SplitDataTests : EngineTestKit
 
         Put(Front, '5', Mesh.Other, "shop/db");
         Put(Back, '6', Mesh.Self, "shop/db");
-        Assert.Contains("shop/db has a separate volume on each of node1, node2,", Assert.Single(Splits));
+        Assert.Contains("shop/db has separate data on each of node1, node2.", Assert.Single(Splits));
 
         View = View.Without(Back);
         Assert.Single(Splits);
 
         Put(Front, '5', Mesh.Other, "shop/db", isDead: true);
+        Assert.Single(Splits);
+
+        View = View.Without(Front);
         Assert.Empty(Splits);
     }
 

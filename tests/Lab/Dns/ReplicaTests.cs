@@ -54,7 +54,7 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
     }
 
     [LongFact]
-    public async Task A_service_with_a_volume_on_each_host_has_a_notice_until_a_label_says_that_this_is_meant()
+    public async Task A_service_with_a_volume_on_each_host_is_a_problem_until_a_label_says_that_this_is_meant()
     {
         const string Volumes = """
             version: "2.4"
@@ -70,14 +70,16 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
         await Up(Node2, meant: "false");
 
         (string status, _) = await Eventually.Becomes(
-            "a third host names both services", Node3.Status, text => text.Split("[compose-data-split]").Length == 3);
-        Assert.Contains("shop/named has a separate volume on each of docker-node1, docker-node2", status);
+            "a third host names both services", Status, text => text.Split("[compose-data-split]").Length == 3);
+        Assert.Contains("shop/named has separate data on each of docker-node1, docker-node2", status);
         Assert.Contains("shop/bound has", status);
 
         await Up(Node2, meant: "true");
 
-        await Eventually.Becomes("the notices end", Node3.Status, text => !text.Contains("compose-data-split"));
-        Assert.DoesNotContain("problem:", await Node2.Status(), StringComparison.Ordinal);
+        await Eventually.Becomes("the problems end", Status, text => !text.Contains("compose-data-split"));
+        await Eventually.Prints("all is well", () => Node2.MeshNet("status", "--check"), _ => true);
+
+        async Task<string> Status() => (await Node3.MeshNet("status")).Stdout;
 
         async Task Up(LabHost host, string meant)
         {

@@ -89,7 +89,8 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),
         new(
             RecordKind.NetworkUse,
-            new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }.Encode(),
+            new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }
+                .WithServices([new("shop", "db", "shop_default") { Aliases = ["sql"], Since = 2 }]).Encode(),
             bytes => NetworkUse.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
         new(

@@ -39,6 +39,27 @@ public sealed class ContainerCatalogTests
     }
 
     [Fact]
+    public void A_proxy_sees_only_its_own_hosts_copy_of_a_service_with_data()
+    {
+        MeshView empty = View([]);
+        EndpointView own = Copy(Endpoint('a', "db1"), empty.Self);
+        EndpointView other = Copy(Endpoint('b', "db2"), new(99));
+
+        Follow(View([other]));
+        Assert.Equal("db2", Assert.Single(_catalog.Current!.Containers.Values).Name);
+        Follow(View([other, own]));
+        Assert.Equal("db1", Assert.Single(_catalog.Current!.Containers.Values).Name);
+        Follow(View([other]));
+        Assert.Equal("db2", Assert.Single(_catalog.Current!.Containers.Values).Name);
+
+        static EndpointView Copy(EndpointView endpoint, NodeId host) => endpoint with
+        {
+            Owner = host,
+            Record = endpoint.Record with { Labels = endpoint.Record.Labels.With(ContainerLabels.LocalData, "a/db") },
+        };
+    }
+
+    [Fact]
     public void A_dead_host_s_containers_go_and_return_with_it()
     {
         EndpointView web = Endpoint('a', "web");

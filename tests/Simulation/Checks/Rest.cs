@@ -273,7 +273,9 @@ internal sealed class Rest(World world)
         foreach (NetworkView network in view.Networks.Values)
         {
             // The containers of a host that has redefined a network wait for the new one, and must not keep the old one alive.
-            if (network.Uses.GetValueOrDefault(host.Id) != (IsRedefined(host, network.Record.Name) ? null : uses.GetValueOrDefault(network.Id)))
+            NetworkUse? told = network.Uses.GetValueOrDefault(host.Id);
+            told = told?.WithServices(told.Services.Select(one => one with { Aliases = null, Since = 0 }));
+            if (told != (IsRedefined(host, network.Record.Name) ? null : uses.GetValueOrDefault(network.Id)))
             {
                 return $"{host.Name} has not told what refers to network {network.Record.Name} as it is";
             }

@@ -40,7 +40,12 @@ internal sealed class ContainerInventory
                 .. container.Labels.Keys.Where(key => key == EgressList.Label)
                     .Select(_ => LocalContainers.StandInOf(container.Id)),
             ],
-            [.. local.SelectMany(endpoint => NamesOf(endpoint, container).Select(name => (name, endpoint.NetworkName)))]);
+            [
+                .. from endpoint in local
+                   let address = Ipv4.TryParse(endpoint.Address, out uint parsed) ? parsed : (uint?)null
+                   from name in NamesOf(endpoint, container)
+                   select (name, endpoint.NetworkName, address),
+            ]);
         Replace(container.Id, entry, dns);
         _containers[container.Id] = entry;
     }
@@ -89,8 +94,8 @@ internal sealed class ContainerInventory
         LocalNames names = Current.LocalNames;
         if (!former.Names.SequenceEqual(entry.Names))
         {
-            names = former.Names.Aggregate(names, (all, one) => all.Without(one.Name, one.Network));
-            names = entry.Names.Aggregate(names, (all, one) => all.With(one.Name, one.Network));
+            names = former.Names.Aggregate(names, (all, one) => all.Without(one.Name, one.Network, one.Address));
+            names = entry.Names.Aggregate(names, (all, one) => all.With(one.Name, one.Network, one.Address));
         }
 
         Current = new(Current.ByEndpoint.RemoveRange(former.Endpoints).SetItems(entry.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint, dns))), names);
@@ -104,7 +109,8 @@ internal sealed class ContainerInventory
 
     /// <param name="Endpoints">On mesh networks, and the stand-in of a container with an egress list.</param>
     /// <param name="Names">On other networks.</param>
-    private sealed record Entry(ImmutableArray<EndpointId> Endpoints, ImmutableArray<(string Name, string Network)> Names)
+    private sealed record Entry(
+        ImmutableArray<EndpointId> Endpoints, ImmutableArray<(string Name, string Network, uint? Address)> Names)
     {
         public static readonly Entry None = new([], []);
     }

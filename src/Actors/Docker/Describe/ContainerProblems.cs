@@ -57,13 +57,17 @@ public static class ContainerProblems
 
     public static readonly ProblemType<(string service, string hosts)> DataSplit = new(
         "compose-data-split",
-        Severity.Notice,
-        "the Compose service {service} has a separate volume on each of {hosts}, and clients may reach any of them",
-        Remedy.Steps("run it on one host only or, if this is meant, give it the label meshnet.separate-data=true"))
+        Severity.Warning,
+        "the Compose service {service} has separate data on each of {hosts}. Each of those hosts uses only its own "
+            + "copy, and all others use the first",
+        Remedy.Steps(
+            "remove its containers on all hosts but one or, if this is meant, give it the label "
+            + "meshnet.separate-data=true"))
     {
-        Help = "The service's name leads to all of its containers, so a database's writes would be split between the "
-            + "hosts. A writable volume or bind-mounted directory counts if it is on the host's own disk. If these are "
-            + "unrelated projects, give them different names.",
+        Delay = TimeSpan.FromSeconds(3),
+        Help = "A writable volume or bind-mounted directory counts if it is on the host's own disk. A stopped "
+            + "container counts too, and so does one on a dead host until `meshnet node rm`. The label lets clients "
+            + "use all replicas.",
     };
 
     public static readonly ProblemType<string> NotUpdated = new(

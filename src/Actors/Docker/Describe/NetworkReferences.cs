@@ -16,12 +16,21 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
     }
 
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
-    public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(IEnumerable<EngineContainer> containers)
+    /// <param name="running">The details of those that run, by id.</param>
+    public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(
+        IEnumerable<EngineContainer> containers, IReadOnlyDictionary<string, EngineContainerDetails>? running = null)
     {
         SortedDictionary<NetworkId, Users> uses = [];
+        ComposeServices services = new();
         foreach (EngineContainer container in containers)
         {
-            foreach ((NetworkId network, uint? address) in NetworksOf(container))
+            (NetworkId Id, uint? Fixed)[] networks = [.. NetworksOf(container)];
+            IEnumerable<(NetworkId, string)> named =
+                from one in networks
+                where view.Networks.GetValueOrDefault(one.Id) is { IsIpamOnly: false }
+                select (one.Id, view.Networks[one.Id].Record.Name);
+            services.Add(container, running?.GetValueOrDefault(container.Id), named);
+            foreach ((NetworkId network, uint? address) in networks)
             {
                 if (!uses.TryGetValue(network, out Users? use))
                 {
@@ -42,6 +51,7 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
         {
             Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)],
             VirtualIps = [.. pair.Value.VirtualIps],
+            Services = [.. services.Of(pair.Key)],
         });
     }
 

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Repair;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Describe;
 
@@ -14,6 +15,7 @@ internal sealed class ReferencesActor : MatchingActor
     private readonly IActorRef _repair;
     private ImmutableSortedDictionary<string, EngineNetwork>? _networks;
     private ImmutableSortedDictionary<string, EngineContainer> _containers = ContainerTable.Empty.ById;
+    private ImmutableSortedDictionary<string, EngineContainerDetails> _running = InspectedContainers.None.Running;
     private MeshView? _view;
     private bool _isListed;
     private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
@@ -51,7 +53,12 @@ internal sealed class ReferencesActor : MatchingActor
 
     private void OnInspected(InspectedContainers inspected)
     {
-        if (inspected.Engine != InspectedContainers.None.Engine && !ReferenceEquals(inspected.Networks, _networks))
+        // Only an inspection tells the aliases of a Compose service.
+        bool hasNewAliases = inspected.Running.Values.Any(one => one.Labels.ContainsKey(ComposeNames.ServiceLabel)
+            && _running.GetValueOrDefault(one.Id)?.Endpoints.SequenceEqual(one.Endpoints) != true);
+        _running = inspected.Running;
+        bool hasChanged = hasNewAliases || !ReferenceEquals(inspected.Networks, _networks);
+        if (inspected.Engine != InspectedContainers.None.Engine && hasChanged)
         {
             _networks = inspected.Networks;
             Report();
@@ -91,7 +98,7 @@ internal sealed class ReferencesActor : MatchingActor
         }
 
         NetworkReferences references = new(_networks, _view);
-        ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(_containers.Values);
+        ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(_containers.Values, _running);
         if (_reported is null || !uses.SequenceEqual(_reported))
         {
             _reported = uses;

@@ -5,20 +5,26 @@ namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Reports the Compose services that have a local volume on several hosts of one network. Each host marks the endpoints
-/// of such containers with <see cref="ContainerLabels.LocalData"/>, so only an endpoint that changes is looked at.
+/// of such containers with <see cref="ContainerLabels.LocalData"/>, so only an endpoint that changes is decoded.
 /// </summary>
 internal sealed class SplitData(ProblemReporter problems)
 {
-    private readonly SortedDictionary<(NetworkId Network, EndpointId Id), (string Service, NodeId Host)> _marked = [];
+    private readonly SortedDictionary<(NetworkId Network, EndpointId Id), EndpointView> _marked = [];
     private MeshView? _view;
 
-    /// <summary>A container's replicated labels, with the mark if it needs one.</summary>
+    /// <summary>A container's replicated labels, with its project, and with the mark if it needs one.</summary>
     public static ContainerLabels Mark(
         ContainerLabels replicated, EngineContainerDetails container, IContainerProcesses processes)
     {
         ImmutableSortedDictionary<string, string> labels = container.Labels;
+        if (!labels.TryGetValue(ComposeNames.ProjectLabel, out string? project))
+        {
+            return replicated;
+        }
+
+        // DNS needs the project, whichever labels the settings replicate.
+        replicated = replicated.With(ComposeNames.ProjectLabel, Printable.Shorten(project));
         if (container.WritableMounts.IsEmpty
-            || !labels.TryGetValue(ComposeNames.ProjectLabel, out string? project)
             || !labels.TryGetValue(ComposeNames.ServiceLabel, out string? service)
             || ComposeJob.IsJob(labels)
             || SwitchLabel.Read(labels, EngineNames.SeparateDataLabel) == true
@@ -27,7 +33,7 @@ internal sealed class SplitData(ProblemReporter problems)
             return replicated;
         }
 
-        return replicated.With(ContainerLabels.LocalData, Printable.Shorten($"{project}/{service}"));
+        return replicated.With(ContainerLabels.LocalData, new ComposeService(project, service, Bridge: "").Title);
     }
 
     public void Follow(MeshView view)
@@ -37,6 +43,7 @@ internal sealed class SplitData(ProblemReporter problems)
         {
             NetworkView? former = _view?.Networks.GetValueOrDefault(network);
             NetworkView? now = view.Networks.GetValueOrDefault(network);
+            hasChanged |= _marked.Count > 0 && !NetworkView.HaveSameServices(former, now);
             foreach (ItemChange<EndpointId, EndpointView> change in NetworkView.EndpointChanges(former, now))
             {
                 hasChanged |= Put(network, change.Key, change.New);
@@ -52,31 +59,19 @@ internal sealed class SplitData(ProblemReporter problems)
 
     public void Clear() => problems.Clear();
 
-    /// <summary>A dead host does not count, because a service is started elsewhere to replace it.</summary>
-    private static string? ServiceOf(EndpointView? endpoint) =>
-        endpoint is { IsOnDeadHost: false, Record: { Health: not EndpointHealth.Exited, Labels: var labels } }
-        && labels.Has(ContainerLabels.LocalData)
-            ? labels.Decode()[ContainerLabels.LocalData]
-            : null;
-
     /// <returns>False if it changes nothing.</returns>
-    private bool Put(NetworkId network, EndpointId id, EndpointView? endpoint)
-    {
-        if (ServiceOf(endpoint) is not { } service)
-        {
-            return _marked.Remove((network, id));
-        }
-
-        return _marked.TryAdd((network, id), (service, endpoint!.Owner));
-    }
+    private bool Put(NetworkId network, EndpointId id, EndpointView? endpoint) =>
+        endpoint?.Record.Labels.Has(ContainerLabels.LocalData) == true
+            ? _marked.TryAdd((network, id), endpoint)
+            : _marked.Remove((network, id));
 
     private IEnumerable<Problem> Find(MeshView view) =>
         from marked in _marked
-        group marked.Value.Host by (marked.Key.Network, marked.Value.Service) into onNetwork
-        where onNetwork.Any(host => host != onNetwork.First())
-        from host in onNetwork
+        group marked.Value by (marked.Key.Network, Service: DataCopies.ServiceOf(marked.Value)) into onNetwork
+        let copies = DataCopies.HostsOf(view.Networks[onNetwork.Key.Network], onNetwork)
+        where copies.Length > 1
+        from host in copies
         group host by onNetwork.Key.Service into hosts
         let names = hosts.Distinct().Select(host => view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString())
-        let listed = Printable.List([.. names.Order(StringComparer.Ordinal)])
-        select ContainerProblems.DataSplit.Raise(hosts.Key, (hosts.Key, listed));
+        select ContainerProblems.DataSplit.Raise(hosts.Key, (hosts.Key, Printable.List([.. names])));
 }

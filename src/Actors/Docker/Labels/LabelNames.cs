@@ -28,7 +28,7 @@ public static class LabelNames
             + "or domain name, and through which exit hosts. It replaces the networks' option `egress`."),
         (WatchLabel.Name, "true", "Records the container's connections for `meshnet policy suggest` and the web page."),
         (EngineNames.SeparateDataLabel, "true", "The Compose service is meant to have its own volume on each host, "
-            + "as a cache or a database replica has. This ends the notice `compose-data-split`."),
+            + "as a cache or a database replica has. Clients then use all of its replicas."),
         (EngineNames.TrustImageLabel, "true", "The labels of the container's image count as its own. An image cannot "
             + "supply this label. `false` ends the warning `image-label-ignored`."),
     ];

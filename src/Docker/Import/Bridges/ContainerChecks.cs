@@ -48,8 +48,8 @@ internal sealed class ContainerChecks(string network, ImmutableArray<NetworkUser
         findings.Warn(
             "local-data",
             members.Where(SplitsData),
-            "volumes stay on their host. If you start the same Compose service on a second host, both answer under one "
-                + $"name, each with its own data. Run it on one host only, or label it {SeparateDataLabel}=true");
+            "volumes stay on their host. If you start the same Compose service on a second host, each host's clients "
+                + $"use only their own copy. Run it on one host only, or label it {SeparateDataLabel}=true");
     }
 
     public void CheckSettings(ImmutableArray<HostContainer> containers)
@@ -153,13 +153,15 @@ internal sealed class ContainerChecks(string network, ImmutableArray<NetworkUser
 
         string both = string.Join(", ", shared.Select(one => one.Name).Distinct());
         string whom = Printable.List([.. shared.Select(one => Title(one.Other)).Distinct()]);
-        string message = $"container {container.Name} will share the name {both} with {whom}, and clients reach either";
+        string message = $"container {container.Name} will share the name {both} with {whom}";
+        message += container.Project is null ? ", and clients reach either"
+            : $". Project {container.Project} keeps to its own containers, but other clients reach either";
         if (SplitsData(container))
         {
             findings.Warn(
                 "split-data",
-                $"{message}. It has a local volume, so their writes would be split: stop or rename one, or label them "
-                    + $"{SeparateDataLabel}=true");
+                $"{message}. It has a local volume, so each client stays with one host: stop or rename one, or label "
+                    + $"them {SeparateDataLabel}=true");
         }
         else
         {

@@ -1,0 +1,56 @@
+namespace MeshNet.Protocol.Endpoints;
+
+/// <summary>
+/// Chooses among the hosts on which a Compose service keeps its own copy of the data, so that one client's writes all
+/// reach one copy (I20). A copy also counts while it is stopped or its host is dead, because it may come back.
+/// </summary>
+public static class DataCopies
+{
+    /// <summary>The service's name if the endpoint's container keeps data on its host.</summary>
+    public static string? ServiceOf(EndpointView endpoint) => endpoint.Record.Labels.Find(ContainerLabels.LocalData);
+
+    /// <param name="endpoints">Those of one service, or of one name.</param>
+    /// <returns>The hosts with a copy, the oldest first.</returns>
+    public static NodeId[] HostsOf(NetworkView network, IEnumerable<EndpointView> endpoints)
+    {
+        ILookup<string?, EndpointView> byService = endpoints.ToLookup(ServiceOf);
+        SortedDictionary<NodeId, ulong> ages = [];
+        foreach (IGrouping<string?, EndpointView> copies in byService.Where(group => group.Key is not null))
+        {
+            foreach (EndpointView endpoint in copies)
+            {
+                ages[endpoint.Owner] = 0;
+            }
+        }
+
+        if (ages.Count == 0)
+        {
+            return [];
+        }
+
+        // A container that is known to run without data shows that its host has no copy.
+        NodeId[] without =
+            [.. byService[null].Where(one => one.Record.Health != EndpointHealth.Joining).Select(one => one.Owner)];
+        foreach ((NodeId host, NetworkUse use) in network.Uses)
+        {
+            ComposeService? copy = use.Services
+                .Where(one => one is { Bridge: "", HasSeparateData: false } && byService.Contains(one.Title))
+                .MinBy(one => one.Since);
+            if (copy is not null && (ages.ContainsKey(host) || !without.Contains(host)))
+            {
+                ages[host] = copy.Since;
+            }
+        }
+
+        return [.. ages.OrderBy(host => host.Value).Select(host => host.Key)];
+    }
+
+    /// <summary>The client's own host if that has a copy, else the oldest. Null without a second copy.</summary>
+    public static NodeId? HostFor(NodeId client, NetworkView network, IEnumerable<EndpointView> endpoints) =>
+        HostsOf(network, endpoints) switch
+        {
+            { Length: < 2 } => null,
+            var hosts when hosts.Contains(client) => client,
+            var hosts => hosts[0],
+        };
+}
