@@ -192,7 +192,8 @@ public static class DockerProblems
             + "and the network returns to this host unless another one takes its name: {reason}",
         Remedy.None)
     {
-        Help = "Containers on other hosts still use the network. Remove those containers first, and then the network.",
+        Help = "The network is still in use, as after `docker compose down` on one of several hosts. Nothing needs to "
+            + "be done: it can be removed once nothing uses it.",
         KeepsOnlyLatest = true,
     };
 }

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -23,6 +24,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     private NetworkId? _open;
     private string _name = "";
+    private bool _isPrune;
 
     protected override void Begin()
     {
@@ -32,6 +34,13 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     protected override void Fail(string reason)
     {
+        // A prune leaves what is not its own, as it leaves a bridge that is in use.
+        if (_isPrune)
+        {
+            End(Acknowledged.Instance);
+            return;
+        }
+
         Context.System.EventStream.Publish(new Notice(DockerProblems.RemovalRefused.Raise(_name, reason)));
         End(new Refused(reason, RefusalCode.StepFailed));
     }
@@ -80,8 +89,9 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     private void FindCause(MeshView view)
     {
-        if (_open is not { } id
-            || view.Networks.GetValueOrDefault(id) is null or { Endpoints.IsEmpty: true, Uses.IsEmpty: true })
+        NetworkView? network = _open is { } id ? view.Networks.GetValueOrDefault(id) : null;
+        bool isIdle = network is { Endpoints.IsEmpty: true, Uses.IsEmpty: true };
+        if (network is null || (isIdle && KeepLabel.MayPrune(view.Self, network)))
         {
             Unbind();
             return;
@@ -124,11 +134,15 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         && !network.Uses.IsEmpty
         && !network.Uses.ContainsKey(view.Self);
 
-    private void Unbind(bool isPrune = false) => Ask<Acknowledged>(
-        mesh,
-        unbind with { IsPrune = isPrune },
-        done => Exchange(() => End(done)),
-        refusal => AwaitReturn(refusal, isPrune ? ReturnWaitsMax : 0));
+    private void Unbind(bool isPrune = false)
+    {
+        _isPrune = isPrune;
+        Ask<Acknowledged>(
+            mesh,
+            unbind with { IsPrune = isPrune },
+            done => Exchange(() => End(done)),
+            refusal => AwaitReturn(refusal, isPrune ? ReturnWaitsMax : 0));
+    }
 
     private void End(object answer)
     {

@@ -188,6 +188,9 @@ public enum NetworkTraits : ulong
 
     /// <summary>The same for the IPv6 subnet.</summary>
     AnyIpv6Subnet = 32,
+
+    /// <summary>It was created through Docker, so a prune on its creator's host may remove it.</summary>
+    FromDocker = 64,
 }
 
 /// <summary>A node's statement that a network is being deleted (R13).</summary>

@@ -149,7 +149,8 @@ public sealed class NetworkHandles(
         }
 
         // The idle mirror of a removed network is better replaced than left with a stale subnet.
-        bool isExact = (definition.Subnets, definition.Traits) == (present.Record.Subnets, present.Record.Traits);
+        NetworkTraits differing = (definition.Traits ^ present.Record.Traits) & ~NetworkTraits.FromDocker;
+        bool isExact = definition.Subnets == present.Record.Subnets && differing == NetworkTraits.None;
         if ((isNeeded || isExact || former is { NameLoses: true })
             && present.Record.Name == definition.Name
             && NetworkDifferences.Of(present.Record, definition).IsEmpty)

@@ -207,6 +207,13 @@ public sealed class NetworkService(
         }
 
         NetworkView? network = context.Table.Network(released);
+        if (asked.IsPrune && network is { Closing: false } && !KeepLabel.MayPrune(context.Self, network))
+        {
+            Withhold(released, asked);
+            context.Outbox.Refuse(request, $"network {network.Record.Name} outlives a prune here", RefusalCode.InUse);
+            return;
+        }
+
         string? refusal = network is { Closing: false } ? TryClose(network) : null;
         if (refusal is not null && !network!.NameLoses)
         {

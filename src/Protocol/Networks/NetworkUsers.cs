@@ -119,7 +119,9 @@ internal static class NetworkUsers
             }
         }
 
-        return phrases.Count == 0 ? "" : $"{string.Join("; ", phrases)}. Remove them with 'docker rm', then try again";
+        return phrases.Count == 0
+            ? ""
+            : $"{string.Join("; ", phrases)}. Unless you still need the stopped ones, remove them with 'docker rm'";
     }
 
     private static string Absence(MeshContext context, NodeId owner) =>

@@ -191,7 +191,8 @@ public sealed class MirrorActorTests : EngineTestKit
         View = Mesh.Empty;
         Start();
         NameNetwork told = Questions<NameNetwork>()[0];
-        Assert.Equal((EngineDemo, "demo", NetworkTraits.Attachable | NetworkTraits.GatewayLeftOut), (told.EngineNetworkId, told.Name, told.Traits));
+        Assert.Equal((EngineDemo, "demo", NetworkTraits.FromDocker | NetworkTraits.Attachable | NetworkTraits.GatewayLeftOut),
+            (told.EngineNetworkId, told.Name, told.Traits));
         Assert.Equal("blue", told.Labels["team"]);
     }
 

@@ -16,13 +16,28 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Node3.Docker("network", "prune", "-f")).Output;
         Stopwatch clock = Stopwatch.StartNew();
-        string status = (await Eventually.Becomes("who keeps the network", Node3.Status, text => Kept.All(text.Contains))).Value;
-        Assert.Contains("on docker-node1", status);
+        Assert.DoesNotContain("network-removal-refused", await Node3.Status(), StringComparison.Ordinal);
         await Eventually.Becomes("demo is back on node 3", Node3.Networks, networks => networks.Contains("demo"));
         Figures.Print($"prune elsewhere: the network is back in the engine that was pruned {Figures.Milliseconds(clock.Elapsed)} later");
         (await Node2.MeshNet("network", "rm", "demo")).Complains("made", "ended", "docker-node1");
 
         await TheyStart();
+    }
+
+    [Fact]
+    public async Task A_prune_removes_an_idle_network_only_where_docker_created_it()
+    {
+        await CreateNetworkEverywhere("own");
+        _ = (await Node1.MeshNet("network", "create", "shared")).Output;
+        await Eventually.Becomes("shared is on node 2", Node2.Networks, networks => networks.Contains("shared"));
+
+        _ = (await Node2.Docker("system", "prune", "-f")).Output;
+        _ = (await Node2.Docker("run", "--rm", "--network", "own", "lab", "true")).Output;
+        Assert.DoesNotContain("network-removal-refused", await Node2.Status(), StringComparison.Ordinal);
+
+        _ = (await Node1.Docker("network", "prune", "-f")).Output;
+        _ = (await Node1.Docker("run", "--rm", "--network", "shared", "lab", "true")).Output;
+        await Eventually.Becomes("only own is gone", Node2.Networks, networks => networks is ["shared"]);
     }
 
     [Theory]

@@ -19,7 +19,8 @@ public sealed class Networks_in_use_stay
     {
         Refused refused = _cluster.Ask<Refused>(2, new CloseNetwork("demo"));
         Assert.Equal(
-            "network demo is in use by stopped containers: db, web on n0. Remove them with 'docker rm', then try again",
+            "network demo is in use by stopped containers: db, web on n0. "
+                + "Unless you still need the stopped ones, remove them with 'docker rm'",
             Neutral(refused.Reason));
         Refused unbinding = _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-demo"));
         Assert.Equal(refused.Reason, unbinding.Reason);
@@ -38,6 +39,22 @@ public sealed class Networks_in_use_stay
         Refused refused = _cluster.Ask<Refused>(1, new UnbindNetwork("engine-1-proxy"));
         Assert.EndsWith("run 'meshnet network rm proxy'", refused.Reason, StringComparison.Ordinal);
         _cluster.Ask<Acknowledged>(2, new CloseNetwork("proxy"));
+    }
+
+    [Theory]
+    [InlineData(NetworkTraits.FromDocker, 0, true)]
+    [InlineData(NetworkTraits.FromDocker, 1, false)]
+    [InlineData(NetworkTraits.None, 0, false)]
+    public void A_prune_removes_only_what_docker_created_on_that_host(NetworkTraits traits, int host, bool isRemoved)
+    {
+        NetworkId idle = _cluster.MakeNetwork(0, "idle", traits: traits);
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        _cluster.Mirror(1, "idle", idle);
+
+        _cluster.Ask<object>(host, new UnbindNetwork($"engine-{host}-idle") { IsPrune = true });
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isRemoved, _cluster.Machine(2).View.Networks.GetValueOrDefault(idle) is null or { Closing: true });
     }
 
     [Fact]

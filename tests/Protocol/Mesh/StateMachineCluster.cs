@@ -192,12 +192,12 @@ internal sealed class StateMachineCluster
     public void SetPeers(int index, params int[] peers) =>
         Machine(index).SetPeers([.. peers.Select(peer => Nodes[peer])], Now);
 
-    public NetworkId MakeNetwork(int index, string name, string subnet = "")
+    public NetworkId MakeNetwork(int index, string name, string subnet = "", NetworkTraits traits = default)
     {
         string engineId = $"engine-{index}-{name}";
         PoolGranted pool = Ask<PoolGranted>(index, new RequestPool(subnet, "", NoOptions, V6: false));
         Ask<NetworkBound>(index, new BindNetwork(engineId, pool.Subnet, pool.Gateway, Internal: false, NoOptions));
-        NetworkId id = Ask<NetworkBound>(index, new NameNetwork(engineId, name, NoOptions, NetworkTraits.None)).Network;
+        NetworkId id = Ask<NetworkBound>(index, new NameNetwork(engineId, name, NoOptions, traits)).Network;
         for (int other = 0; other < Nodes.Count; other++)
         {
             if (other != index && Machine(other).View.Networks.ContainsKey(id))

@@ -188,7 +188,7 @@ internal sealed class MirrorActor : WorkQueueActor
     {
         NetworkTraits attachable = network.Attachable ? NetworkTraits.Attachable : NetworkTraits.None;
         NetworkTraits gateway = network.Gateways is [_, ..] gateways && gateways.All(gateway => gateway.Length == 0) ? NetworkTraits.GatewayLeftOut : NetworkTraits.None;
-        return new(network.Id, network.Name, network.Labels, attachable | gateway);
+        return new(network.Id, network.Name, network.Labels, NetworkTraits.FromDocker | attachable | gateway);
     }
 
     private void OnDone(MirrorStep step, string? conflict)

@@ -50,14 +50,6 @@ internal static class JoinedNetwork
             findings.Block(
                 "name-taken", $"the mesh has a network {network.Name}, and ignores case: rename one of the two");
         }
-
-        if (!KeepLabel.IsIn(network.Labels))
-        {
-            findings.Warn(
-                "not-kept",
-                $"the mesh network lacks the label {KeepLabel.Name}, so a prune on any host removes it while no "
-                    + "container uses it");
-        }
     }
 
     public static void CheckRoom(
