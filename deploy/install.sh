@@ -74,12 +74,13 @@ copy_program() {
   [ -e "$settings/meshnet.conf" ] || install -m 600 "$here/root/etc/meshnet/meshnet.conf" "$settings/"
 }
 
-# The services wait for the prefix's disk. If it stays away they fail for good, so that dockerd does not wait for them.
+# The daemon waits for the prefix's disk. The fallback does not, so that it can free dockerd if the disk stays away.
 adapt_to_prefix() {
   cp "$here/install.sh" "$prefix/lib/meshnet/"
-  sed -i -e "s|/usr/bin/meshnet|$prefix/bin/meshnet|" \
-    -e "s|^\[Unit\]\$|&\nRequiresMountsFor=$prefix\nAssertFileIsExecutable=$prefix/bin/meshnet|" \
+  sed -i "s|/usr/bin/meshnet|$prefix/bin/meshnet|" \
     "$prefix/lib/systemd/system/meshnet.service" "$prefix/lib/systemd/system/meshnet-fallback.service"
+  sed -i "s|^\[Unit\]\$|&\nRequiresMountsFor=$prefix\nAssertFileIsExecutable=$prefix/bin/meshnet|" \
+    "$prefix/lib/systemd/system/meshnet.service"
 }
 
 # Writes all that an installation with --prefix has outside its directory.

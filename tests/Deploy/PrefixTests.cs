@@ -97,15 +97,15 @@ public sealed class PrefixTests(BuiltPackages packages) : IAsyncLifetime
     /// <summary>Docker must start without the disk. The disk then comes late, and /etc is forgotten.</summary>
     private async Task BootWithoutTheDiskAndForgetEtc()
     {
-        await Run("docker stop -t 0 web client; docker update --restart unless-stopped web client");
-        await Run("sed -i /tank/d /etc/fstab");
+        await Run("echo 'LABEL=tank /mnt/tank ext4 nofail,x-systemd.device-timeout=5s' >/etc/fstab");
         await _machine.Reboot();
+        await Run("timeout 120 docker stop -t 0 web client; docker update --restart unless-stopped web client");
         await Run("docker run --rm busybox sleep 0; ! timeout 60 docker start web");
         Assert.NotEqual("activating", await _machine.Unit("meshnet.service", "ActiveState"));
 
         await Run($"""
             systemctl disable --now meshnet.socket meshnet.service
-            rm /etc/systemd/system/meshnet* /etc/profile.d/meshnet.sh /etc/meshnet /var/lib/meshnet
+            rm /etc/fstab /etc/systemd/system/meshnet* /etc/profile.d/meshnet.sh /etc/meshnet /var/lib/meshnet
             systemctl daemon-reload
             mount --bind /disk /mnt/tank
             {Home}/lib/meshnet/install.sh && systemctl enable --now meshnet
