@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
-using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Egress;
 

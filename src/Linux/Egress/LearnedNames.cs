@@ -78,7 +78,9 @@ internal sealed class LearnedNames(NetworkNamespace host, TimeProvider clock)
         }
 
         Lazy<HashSet<IPAddress>> connected = new(ReadConnected);
-        learned.Addresses.Expire(site, Now, open.GetValueOrDefault, address => connected.Value.Contains(address));
+        learned.Addresses.Expire(site, Now, open.GetValueOrDefault, IsConnected);
+
+        bool IsConnected(IPAddress address) => connected.Value.Contains(address);
     }
 
     /// <summary>Adds the edits that bring a table's elements up to date.</summary>

@@ -64,7 +64,9 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
     /// <summary>Where the VXLAN packets to a host go; null if no transit link leads there.</summary>
     public static IPAddress? VtepOf(NodeId host, MeshView view, HostPaths paths)
     {
-        if (host == view.Self || !view.Nodes.ContainsKey(host) || !view.Nodes.ContainsKey(view.Self))
+        if (host == view.Self
+            || !view.Nodes.ContainsKey(host)
+            || !view.Nodes.TryGetValue(view.Self, out NodeRecord? own))
         {
             return null;
         }
@@ -72,7 +74,9 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
         return paths.To(host) switch
         {
             VxlanRoute.Tunnelled tunnelled => tunnelled.Vtep,
-            VxlanRoute.Plain plain when view.Nodes.Count <= PlainHostsMax && plain.Vtep.AddressFamily == view.Nodes[view.Self].Vtep.AddressFamily => plain.Vtep,
+            VxlanRoute.Plain plain
+                when view.Nodes.Count <= PlainHostsMax && plain.Vtep.AddressFamily == own.Vtep.AddressFamily
+                => plain.Vtep,
             _ => null,
         };
     }

@@ -17,7 +17,6 @@ using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
-using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Wiring;
 

@@ -17,10 +17,10 @@ public static class TunnelTest
     /// <summary>Why a pair's tunnel may not answer, with the remedy.</summary>
     public static string Obstacle(MeshView view, NodeId one, NodeId other)
     {
-        return Lack(one)
-            ?? Lack(other)
-            ?? $"the tunnel between {Name(one)} and {Name(other)} does not answer: "
-                + $"allow {Port(one)}, and {Port(other)}";
+        return Lack(one) ?? Lack(other) ?? Unanswered();
+
+        string Unanswered() =>
+            $"the tunnel between {Name(one)} and {Name(other)} does not answer: allow {Port(one)}, and {Port(other)}";
 
         string Name(NodeId host) => view.Nodes[host].Name;
 

@@ -7,7 +7,6 @@ namespace MeshNet.Node.Tests.Firewall;
 public sealed class ForwardRulesTests : IDisposable
 {
     private const string Drop = "-m conntrack --ctorigdstport 8080 -j DROP";
-    private const string OwnJump = "-j meshnet_gwbridge";
 
     private readonly GatewayWorld _world = new();
     private readonly GatewayPlan _plan;

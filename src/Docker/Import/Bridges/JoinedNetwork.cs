@@ -1,6 +1,5 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
-using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Docker.Import.Bridges;
 
