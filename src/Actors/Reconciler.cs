@@ -6,8 +6,9 @@ using MeshNet.Protocol.Random;
 namespace MeshNet.Actors;
 
 /// <summary>
-/// Keeps one part of this host's kernel equal to its desired state. A subclass supplies that state and the kernel edits. This class follows the mesh view, resyncs
-/// periodically, retries with back-off, verifies, counts and publishes repairs, and reports problems (ADR 20).
+/// Keeps one part of this host's kernel equal to its desired state. A subclass supplies that state and the kernel
+/// edits. This class follows the mesh view, resyncs periodically, retries with back-off, verifies, counts and publishes
+/// repairs, and reports problems (docs/internals/design/runtime.md).
 /// </summary>
 public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     where TDesired : class

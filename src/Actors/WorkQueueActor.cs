@@ -3,8 +3,9 @@ using MeshNet.Protocol;
 namespace MeshNet.Actors;
 
 /// <summary>
-/// An actor that reconciles many objects, each by asynchronous steps of its own: containers, networks, sandboxes. This class holds their <see cref="WorkQueue"/>,
-/// and wakes the actor when a back-off ends. A part of the kernel that is reconciled as a whole uses <see cref="Reconciler{TDesired}"/> (ADR 20).
+/// An actor that reconciles many objects, each by asynchronous steps of its own: containers, networks, sandboxes. This
+/// class holds their <see cref="WorkQueue"/>, and wakes the actor when a back-off ends. A part of the kernel that is
+/// reconciled as a whole uses <see cref="Reconciler{TDesired}"/> (docs/internals/design/runtime.md).
 /// </summary>
 public abstract class WorkQueueActor : TaskActor, IWithTimers
 {

@@ -4,8 +4,9 @@ namespace MeshNet.Dns;
 
 /// <summary>
 /// Docker's resolver may forward nothing for a container whose gateway it does not know (CVE-2024-29018). Fallback
-/// servers after it in resolv.conf let such a container resolve external names while the daemon is down (ADR 41).
-/// They also take the place of that resolver if the container's lookups must leave from an exit.
+/// servers after it in resolv.conf let such a container resolve external names while the daemon is down
+/// (docs/internals/design/dns.md). They also take the place of that resolver if the container's lookups must leave from
+/// an exit.
 /// </summary>
 /// <param name="defaults">The servers of a container without <c>--dns</c>; null if Docker knows the gateway.</param>
 internal sealed class EngineFallback(ImmutableArray<IPAddress>? defaults, ChosenServers chosen)

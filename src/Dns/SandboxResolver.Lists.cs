@@ -2,7 +2,7 @@ using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;
 
-/// <summary>The outside lookups of a container with an egress list (ADR 124).</summary>
+/// <summary>The outside lookups of a container with an egress list (docs/internals/design/egress.md).</summary>
 internal sealed partial class SandboxResolver
 {
     private volatile bool _hasLinkRules;

@@ -135,7 +135,10 @@ internal sealed partial class SandboxResolver(
     private static bool IsNoSuchName(byte[] reply) =>
         DnsHeader.TryRead(reply, out DnsHeader header) && header.ResponseCode == DnsResponseCode.NoSuchName;
 
-    /// <summary>Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a second (ADR 80).</summary>
+    /// <summary>
+    /// Waits until the container has its link: a client that connects earlier loses its SYN and retries only after a
+    /// second.
+    /// </summary>
     private async Task<NameAnswer> FindStartedAsync(DnsQuestion question)
     {
         bool isStarting = _table.IsUndecided(question.Name) || _table.Find(question).IsEarly;

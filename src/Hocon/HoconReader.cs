@@ -3,8 +3,9 @@ using System.Reflection;
 namespace MeshNet.Hocon;
 
 /// <summary>
-/// Reads HOCON by lightbend/config's specification. An error is a <see cref="HoconException"/> with its location. Akka.NET's own parser is no
-/// substitute: it silently misreads valid files, such as those with <c>+=</c> or <c>${?NAME}</c> (ADR 70).
+/// Reads HOCON by lightbend/config's specification. An error is a <see cref="HoconException"/> with its location.
+/// Akka.NET's own parser is no substitute: it silently misreads valid files, such as those with <c>+=</c> or
+/// <c>${?NAME}</c> (docs/internals/design/runtime.md).
 /// </summary>
 public static class HoconReader
 {

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MeshNet.Architecture.Tests;
 
-/// <summary>What the documents say of the repository: links lead somewhere, the index of decisions is complete, the messages explained exist.</summary>
+/// <summary>The manual's index is complete, its links lead somewhere, and the messages explained exist.</summary>
 public sealed partial class Documents
 {
     /// <summary>Shorter ones are names of things, such as "network".</summary>
@@ -11,10 +11,8 @@ public sealed partial class Documents
     private const int PageBytesMax = 24_000;
 
     private static readonly string Manual = Path.Combine(Repository.Root, "docs");
-    private static readonly string Decisions = Path.Combine(Manual, "internals", "decisions");
 
-    private static IEnumerable<string> Pages =>
-        Directory.EnumerateFiles(Manual, "*.md", SearchOption.AllDirectories).Where(path => !path.StartsWith(Decisions, StringComparison.Ordinal));
+    private static IEnumerable<string> Pages => Directory.EnumerateFiles(Manual, "*.md", SearchOption.AllDirectories);
 
     private static IEnumerable<string> All =>
         Directory.EnumerateFiles(Repository.Root, "*.md", SearchOption.AllDirectories)
@@ -71,25 +69,18 @@ public sealed partial class Documents
             links, link => !link.StartsWith($"{Installed}docs/", StringComparison.Ordinal) || !File.Exists(Path.Combine(Repository.Root, link[Installed.Length..])));
     }
 
-    /// <summary>A row of the index: | [4](0004-….md) | title |.</summary>
     [Fact]
-    public void The_index_names_every_decision_with_its_title()
+    public void Comments_cite_only_pages_that_exist()
     {
-        string[] expected =
+        string[] cited =
         [
-            .. Directory.EnumerateFiles(Decisions, "0*.md").Order(StringComparer.Ordinal).Select(path =>
-            {
-                string[] lines = File.ReadAllLines(path);
-                Match heading = Heading().Match(lines[0]);
-                Assert.True(heading.Success, $"{Relative(path)} does not begin with '# NUMBER. TITLE'");
-                return $"| [{heading.Groups["number"]}]({Path.GetFileName(path)}) | {heading.Groups["title"]} |";
-            }),
+            .. Repository.AllSources.SelectMany(File.ReadLines)
+                .SelectMany(line => PagePath().Matches(line))
+                .Select(match => match.Value)
+                .Where(path => path.StartsWith("docs/", StringComparison.Ordinal)),
         ];
-        string[] rows =
-        [
-            .. File.ReadLines(Path.Combine(Decisions, "README.md")).Select(line => Row().Match(line)).Where(row => row.Success).Select(row => row.Value),
-        ];
-        Assert.Equal(expected, rows);
+        Assert.NotEmpty(cited);
+        Assert.DoesNotContain(cited, path => !File.Exists(Path.Combine(Repository.Root, path)));
     }
 
     [Fact]
@@ -171,10 +162,4 @@ public sealed partial class Documents
 
     [GeneratedRegex(@"[^\p{L}\p{N}\-_ ]")]
     private static partial Regex NotInAnchors();
-
-    [GeneratedRegex(@"^# (?<number>\d+)\. (?<title>.+)$")]
-    private static partial Regex Heading();
-
-    [GeneratedRegex(@"^\| \[\d+\]\(0[^)]+\) \| [^|]+ \|")]
-    private static partial Regex Row();
 }

@@ -5,7 +5,7 @@ namespace MeshNet.Actors.Edges;
 
 /// <summary>
 /// Reconciles this host's tunnels to edges, and pings each server. The pings also tell the server which hosts can take
-/// its visitors (ADR 127).
+/// its visitors (docs/internals/design/ingress.md).
 /// </summary>
 public sealed class EdgesActor : Reconciler<EdgePlan>
 {

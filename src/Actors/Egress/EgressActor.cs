@@ -10,7 +10,8 @@ namespace MeshNet.Actors.Egress;
 
 /// <summary>
 /// Reconciles the egress lists of this host's containers, and its work as an exit host. Docker creates a container's
-/// link to the gateway bridge after the join, so new links are held until that one is found (ADR 113).
+/// link to the gateway bridge after the join, so new links are held until that one is found
+/// (docs/internals/design/egress.md).
 /// </summary>
 public sealed class EgressActor : Reconciler<EgressPlan>
 {

@@ -3,10 +3,11 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// Handles one IpamDriver.RequestAddress. A restarted container should get its previous address, never another's. Docker 29 names the requesting container. Earlier
-/// engines do not, but have mounted its file system and hold its lock, which blocks inspection. If exactly one candidate is in that state, it is the requester; otherwise
-/// the request is anonymous and gets an unused address. A new container is identified only if it has the name of one
-/// that has ended, whose address it then gets (ADR 34).
+/// Handles one IpamDriver.RequestAddress. A restarted container should get its previous address, never another's.
+/// Docker 29 names the requesting container. Earlier engines do not, but have mounted its file system and hold its
+/// lock, which blocks inspection. If exactly one candidate is in that state, it is the requester; otherwise the request
+/// is anonymous and gets an unused address. A new container is identified only if it has the name of one that has
+/// ended, whose address it then gets (docs/internals/design/networks.md).
 /// </summary>
 /// <param name="isConnected">False while dockerd starts its containers at a boot, before its API answers.</param>
 internal sealed class AddressRequestActor(

@@ -4,7 +4,7 @@ namespace MeshNet.Actors.Plugin;
 
 /// <summary>
 /// Handles one IpamDriver.RequestPool, the first call of a network's creation. Mirrors that may have the same name are
-/// removed before it is answered (ADR 118).
+/// removed before it is answered (docs/internals/design/networks.md).
 /// </summary>
 internal sealed class PoolRequestActor(
     IEngine engine, IActorRef mesh, TimeSpan timeout, RequestPool request, IActorRef caller)

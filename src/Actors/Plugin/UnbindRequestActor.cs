@@ -5,10 +5,11 @@ using MeshNet.Protocol.Networks;
 namespace MeshNet.Actors.Plugin;
 
 /// <summary>
-/// Handles one NetworkDriver.DeleteNetwork. It first reports the local containers' network references, because Docker's events may lag, and waits briefly for other hosts
-/// to withdraw stale ones. dockerd only logs a plugin's refusal, removes the network anyway and reports success, so a refusal is also published as a notice.
-/// The reply waits until the next command can rely on the outcome: other hosts know of a removal, and a pruned network
-/// that the mesh keeps is back (ADR 31).
+/// Handles one NetworkDriver.DeleteNetwork. It first reports the local containers' network references, because Docker's
+/// events may lag, and waits briefly for other hosts to withdraw stale ones. dockerd only logs a plugin's refusal,
+/// removes the network anyway and reports success, so a refusal is also published as a notice. The reply waits until
+/// the next command can rely on the outcome: other hosts know of a removal, and a pruned network that the mesh keeps is
+/// back (docs/internals/design/networks.md).
 /// </summary>
 internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller)
     : RequestActor(timeout)

@@ -12,7 +12,7 @@ using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Policy;
 
-/// <summary>Keeps and stores this host's <see cref="ConnectionHistory"/> (ADR 125).</summary>
+/// <summary>Keeps and stores this host's <see cref="ConnectionHistory"/> (docs/internals/design/egress.md).</summary>
 public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
 {
     /// <summary>The host attribute that is set while a host has a history, or containers that can add to it.</summary>

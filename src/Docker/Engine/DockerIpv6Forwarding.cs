@@ -5,7 +5,8 @@ namespace MeshNet.Docker.Engine;
 
 /// <summary>
 /// Has Docker turn on the host's IPv6 forwarding, by creating and removing a bridge network with IPv6. Docker guards
-/// the FORWARD chain only if it turns forwarding on itself, and its options decide whether it does (ADR 115).
+/// the FORWARD chain only if it turns forwarding on itself, and its options decide whether it does
+/// (docs/internals/design/egress.md).
 /// </summary>
 internal sealed class DockerIpv6Forwarding(EngineAdapter engine)
 {

@@ -6,10 +6,11 @@ using Tmds.Linux;
 namespace MeshNet.Linux.Dns;
 
 /// <summary>
-/// nftables rules that DNAT a sandbox's DNS queries to us, ahead of Docker's rules: queries to 127.0.0.11 and to the other servers in the container's
-/// resolv.conf. They fail open, so that a dead daemon does not break the container's DNS (ADR 41): they match only while a set's single element ("ip", which
-/// matches every packet) has not timed out. Each heartbeat is a datagram on which another rule refreshes the element and then drops it. The sender gets an
-/// error for the drop, which proves that the rules are in place.
+/// nftables rules that DNAT a sandbox's DNS queries to us, ahead of Docker's rules: queries to 127.0.0.11 and to the
+/// other servers in the container's resolv.conf. They fail open, so that a dead daemon does not break the container's
+/// DNS (docs/internals/design/dns.md): they match only while a set's single element ("ip", which matches every packet)
+/// has not timed out. Each heartbeat is a datagram on which another rule refreshes the element and then drops it. The
+/// sender gets an error for the drop, which proves that the rules are in place.
 /// <para>
 /// Our flows use a conntrack zone numbered after our port. NAT is decided once per flow, so without a zone a program that reuses one socket (HAProxy, nginx)
 /// would stick to whichever server got its first query: Docker's resolver, or a dead daemon.

@@ -9,8 +9,9 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Linux.Dns;
 
 /// <summary>
-/// DNAT rules that balance a sandbox's new connections to a virtual IP (VIP) across its containers (ADR 44), also those that it forwards. Established connections
-/// keep their backend, even while the daemon is down.
+/// DNAT rules that balance a sandbox's new connections to a virtual IP (VIP) across its containers
+/// (docs/internals/design/dns.md), also those that it forwards. Established connections keep their backend, even while
+/// the daemon is down.
 /// </summary>
 /// <param name="path">The sandbox's name in messages.</param>
 public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)

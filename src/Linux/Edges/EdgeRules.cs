@@ -7,8 +7,9 @@ namespace MeshNet.Linux.Edges;
 
 /// <summary>
 /// The trust boundary between an edge and this host. The tunnel's namespace filters, where no firewall reload reaches.
-/// It hands packets to the host with the destination 0.0.0.0, which Linux drops. Only the host's table that guards
-/// them restores the destination, so a flush there closes the ports instead of exposing the host's own (ADR 127).
+/// It hands packets to the host with the destination 0.0.0.0, which Linux drops. Only the host's table that guards them
+/// restores the destination, so a flush there closes the ports instead of exposing the host's own
+/// (docs/internals/design/ingress.md).
 /// </summary>
 internal static class EdgeRules
 {

@@ -13,7 +13,7 @@ namespace MeshNet.Linux.GatewayBridge;
 
 /// <summary>
 /// Connects the containers of single-interface networks to the gateway bridge. Each has its own veth from its overlay's
-/// namespace, so the host treats it like any other container (ADR 115).
+/// namespace, so the host treats it like any other container (docs/internals/design/egress.md).
 /// </summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class NatGateway(GatewayHost host, GatewayPlan plan)

@@ -4,7 +4,7 @@ namespace MeshNet.Linux.Ingress;
 
 /// <summary>
 /// The rules for an ingress range that is too large for a socket on each port. They leave the host's own programs their
-/// ports, and redirect the clients that need the proxy to its one socket (ADR 111).
+/// ports, and redirect the clients that need the proxy to its one socket (docs/internals/design/ingress.md).
 /// </summary>
 public static class RangeRules
 {

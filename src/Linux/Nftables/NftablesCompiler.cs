@@ -7,7 +7,8 @@ namespace MeshNet.Linux.Nftables;
 
 /// <summary>
 /// Turns nft(8) commands into netlink messages with libnftables. The library never reads a real ruleset, because it
-/// crashes on some and is slow on large ones (ADR 101): it sees no tables, and no link but the loopback.
+/// crashes on some and is slow on large ones (docs/internals/design/runtime.md): it sees no tables, and no link but the
+/// loopback.
 /// </summary>
 internal static class NftablesCompiler
 {

@@ -19,7 +19,7 @@ public sealed record BridgePlan(NodeRecord Self, ValueArray<ExportedBridge> Own,
     /// <summary>Those of them that the tunnel's transit link leads to, with their address on it.</summary>
     public ValueArray<(NodeRecord Host, IPAddress Address)> Transit { get; init; } = [];
 
-    /// <summary>The stored view may lack the latest remote containers, so their routes stay (ADR 61).</summary>
+    /// <summary>The stored view may lack the latest remote containers, so their routes stay.</summary>
     public bool KeepsUnknown { get; init; }
 
     /// <returns>Null until this host has announced its address.</returns>

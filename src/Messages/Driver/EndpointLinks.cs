@@ -75,7 +75,7 @@ public sealed record RemoveLink(NetworkId Network, EndpointId Endpoint);
 public sealed record DataPathNetworks(ImmutableSortedSet<NetworkId> Networks);
 
 /// <summary>Inbound traffic that a container's policy allows.</summary>
-/// <param name="From">The source MAC; zero: any container of the network. MACs cannot be spoofed (ADR 26).</param>
+/// <param name="From">The source MAC; zero: any container of the network. MACs cannot be spoofed.</param>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>; empty: everything.</param>
 /// <param name="Port">0 where the protocol is empty.</param>
 public readonly record struct AllowEntry(MacAddress From, string Protocol, ushort Port) : IComparable<AllowEntry>

@@ -14,7 +14,9 @@ public sealed record GatewayLease(
 /// <summary>Where a lease's veth ends, who writes the container's routes, and what ends the lease.</summary>
 public abstract record LeaseKind;
 
-/// <summary>The veth ends in the namespace of a single-interface network, which translates (ADR 115).</summary>
+/// <summary>
+/// The veth ends in the namespace of a single-interface network, which translates (docs/internals/design/egress.md).
+/// </summary>
 public interface INatLease
 {
     NatEndpoint Nat { get; }

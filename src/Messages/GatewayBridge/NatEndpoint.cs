@@ -2,7 +2,7 @@ namespace MeshNet.Messages;
 
 /// <summary>
 /// A container's endpoint on a single-interface network. Its veth to the gateway bridge ends in the overlay's
-/// namespace, which translates between these addresses and those of its lease (ADR 115).
+/// namespace, which translates between these addresses and those of its lease (docs/internals/design/egress.md).
 /// </summary>
 /// <param name="Addresses">One for each family that the network has.</param>
 public sealed record NatEndpoint(NetworkId Network, MacAddress Mac, ValueArray<NatAddress> Addresses)

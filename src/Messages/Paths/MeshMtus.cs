@@ -2,7 +2,10 @@ using System.Net.Sockets;
 
 namespace MeshNet.Messages;
 
-/// <summary>The underlay MTUs from which this host derives those of its containers, routes and tunnels: a pure function of the replica (ADR 94).</summary>
+/// <summary>
+/// The underlay MTUs from which this host derives those of its containers, routes and tunnels: a pure function of the
+/// replica (docs/internals/design/probes.md).
+/// </summary>
 /// <param name="view">It has this host's node record, except for <see cref="NarrowPeers"/>.</param>
 public sealed class MeshMtus(MeshView view)
 {

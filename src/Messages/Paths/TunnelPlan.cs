@@ -26,7 +26,8 @@ public sealed record TunnelPlan(IPAddress Own, ushort Port, int Mtu, ValueArray<
 }
 
 /// <summary>
-/// The desired state of the inner tunnel: a second WireGuard device whose packets travel inside the first, so that a relay forwards only ciphertext (ADR 99).
+/// The desired state of the inner tunnel: a second WireGuard device whose packets travel inside the first, so that a
+/// relay forwards only ciphertext (docs/internals/design/paths.md).
 /// </summary>
 /// <param name="Port">This host's number among the <see cref="Ports"/>.</param>
 /// <param name="Mtu">The device's.</param>

@@ -32,7 +32,7 @@ public readonly record struct AllowRule(string From, string Protocol, ushort Por
 
     /// <summary>
     /// A range's last port follows the name after a comma, which no name in a label has. Version 0.3.0 finds no
-    /// container of that name, and so allows nothing (ADR 111).
+    /// container of that name, and so allows nothing.
     /// </summary>
     internal void Write(WireWriter writer)
     {

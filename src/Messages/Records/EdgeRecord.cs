@@ -2,7 +2,7 @@ namespace MeshNet.Messages;
 
 /// <summary>
 /// An edge: a server outside the mesh that forwards its ports to the hosts through WireGuard. Every host repeats the
-/// newest record of each name in its own log (ADR 127).
+/// newest record of each name in its own log (docs/internals/design/ingress.md).
 /// </summary>
 /// <param name="Address">The server's IPv4 address or DNS name.</param>
 /// <param name="Key">The server's public key. No host stores the private one.</param>

@@ -242,7 +242,7 @@ public enum EndpointHealth : byte
     /// <summary>It was signalled to stop.</summary>
     Stopping = 4,
 
-    /// <summary>Docker has not started it yet, so packets sent to it may be lost (ADR 80).</summary>
+    /// <summary>Docker has not started it yet, so packets sent to it may be lost.</summary>
     Joining = 5,
 
     /// <summary>Its processes are frozen (<c>docker pause</c>). Earlier versions treat a value that they do not know as not healthy.</summary>

@@ -31,7 +31,7 @@ public readonly record struct IngressPort(string Protocol, ushort Port, ushort C
 
     /// <summary>
     /// The host list as a record has it. That of a range also holds its last port, and reads to version 0.3.0 as one
-    /// name that no host has, so such a host opens nothing (ADR 111).
+    /// name that no host has, so such a host opens nothing.
     /// </summary>
     public string? EncodedHosts => Further == 0 ? Hosts : $"{RangeMark}:{Ports.Last}:{Hosts?.Replace('+', ',')}";
 

@@ -1,8 +1,8 @@
 namespace MeshNet.Messages;
 
 /// <summary>
-/// A service's virtual IP. The address is in no host's block, so no host of any version can give it to a container.
-/// The record stays valid after its writer has left or was removed (ADR 109).
+/// A service's virtual IP. The address is in no host's block, so no host of any version can give it to a container. The
+/// record stays valid after its writer has left or was removed (docs/internals/design/dns.md).
 /// </summary>
 /// <param name="Name">The service's name, in lower case.</param>
 /// <param name="Lamport">Of several records for one name, DNS answers with the one that has the smallest.</param>

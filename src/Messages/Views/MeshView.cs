@@ -21,7 +21,7 @@ public sealed record MeshView(
     public bool HasUnsyncedLockout { get; init; }
 
     /// <summary>
-    /// Kernel entries that the view lacks stay, because a crash may have lost their records (ADR 61).
+    /// Kernel entries that the view lacks stay, because a crash may have lost their records.
     /// </summary>
     public bool KeepsUnknown => !IsSynced && !HasUnsyncedLockout;
 

@@ -1,6 +1,8 @@
 namespace MeshNet.Protocol.Dns;
 
-/// <summary>Which outside names a container with an egress list may look up, and from where (ADR 124).</summary>
+/// <summary>
+/// Which outside names a container with an egress list may look up, and from where (docs/internals/design/egress.md).
+/// </summary>
 public sealed record LookupRules(EgressList List)
 {
     public const ushort Port = 53;

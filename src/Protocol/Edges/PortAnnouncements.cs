@@ -2,7 +2,7 @@ namespace MeshNet.Protocol.Edges;
 
 /// <summary>
 /// Tells a server which ports are published, for the callers on the server itself: nftables cannot see whether a port
-/// is unused before it routes a local packet (ADR 127).
+/// is unused before it routes a local packet (docs/internals/design/ingress.md).
 /// </summary>
 public sealed class PortAnnouncements
 {

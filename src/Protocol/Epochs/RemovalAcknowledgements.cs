@@ -3,9 +3,9 @@ using MeshNet.Protocol.Replication;
 namespace MeshNet.Protocol.Epochs;
 
 /// <summary>
-/// This node's acknowledgements of removals (R20), and the rule that makes them enough: a node that has acknowledged takes no more grants
-/// of the removed node, and none of a member that has not acknowledged. So every address that ever left the removed node is named in at
-/// least one acknowledgement; ADR 4 has the proof.
+/// This node's acknowledgements of removals (R20), and the rule that makes them enough: a node that has acknowledged
+/// takes no more grants of the removed node, and none of a member that has not acknowledged. So every address that ever
+/// left the removed node is named in at least one acknowledgement; docs/internals/design/life-cycle.md has the proof.
 /// </summary>
 public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs)
 {

@@ -3,8 +3,8 @@ using System.Text;
 namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
-/// The automatic subnets of removed networks, by name, for the networks that replace them (ADR 118). These are hints
-/// only: they keep no subnet from being used.
+/// The automatic subnets of removed networks, by name, for the networks that replace them
+/// (docs/internals/design/networks.md). These are hints only: they keep no subnet from being used.
 /// </summary>
 public sealed class FormerSubnets(MeshContext context, Subnets subnets, Ipv6Subnets ipv6)
 {

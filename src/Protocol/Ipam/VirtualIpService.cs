@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Ipam;
 
 /// <summary>
 /// Sets an address aside for each virtual IP that this host's containers ask for, and takes it back when no host has
-/// asked for it for a while (ADR 109).
+/// asked for it for a while (docs/internals/design/dns.md).
 /// </summary>
 public sealed class VirtualIpService(MeshContext context, AddressService addresses)
 {

@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Keys;
 
 /// <summary>
 /// Chooses the secret behind WireGuard's preshared key for each peer. A host whose daemon is down cannot change its
-/// end, so the secret must not follow the mesh's key (I3, ADR 106).
+/// end, so the secret must not follow the mesh's key (I3, docs/internals/design/keys.md).
 /// </summary>
 internal sealed class TunnelSecrets(MeshContext context, KeyState keys, KeyMembers members, KeyHolders holders)
 {

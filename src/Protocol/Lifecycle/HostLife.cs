@@ -29,7 +29,7 @@ public enum HostPhase
     Removed,
 }
 
-/// <summary>The state machine of a host's life (ADR 121).</summary>
+/// <summary>The state machine of a host's life (docs/internals/design/life-cycle.md).</summary>
 public sealed class HostLife
 {
     private volatile HostPhase _phase;

@@ -4,7 +4,8 @@ namespace MeshNet.Protocol.Networks;
 
 /// <summary>
 /// Keeps a mirror and Compose from creating one network at once. Docker before 25 would complete both creations, and
-/// then call the name ambiguous. So the mirror is removed while Compose's creation waits for its pool (ADR 118).
+/// then call the name ambiguous. So the mirror is removed while Compose's creation waits for its pool
+/// (docs/internals/design/networks.md).
 /// </summary>
 public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
 {

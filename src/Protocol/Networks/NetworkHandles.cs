@@ -4,8 +4,9 @@ namespace MeshNet.Protocol.Networks;
 
 /// <summary>
 /// Treats an engine's network as a handle for a name, so that one that Docker has confirmed need not be replaced
-/// (ADR 118). While it has no addresses, it passes to the open network of that name and definition. If there is none
-/// and a container needs it, it is published as a new network. One with another definition waits as a draft.
+/// (docs/internals/design/networks.md). While it has no addresses, it passes to the open network of that name and
+/// definition. If there is none and a container needs it, it is published as a new network. One with another definition
+/// waits as a draft.
 /// </summary>
 public sealed class NetworkHandles(
     MeshContext context, NetworkBindings bindings, NetworkDrafts drafts, ExpectedMirrors mirrors, OwnUses uses,

@@ -3,7 +3,7 @@ namespace MeshNet.Protocol.Networks;
 /// <summary>
 /// Networks that a user has removed from this engine although the mesh keeps them. Their mirrors stay away for a while,
 /// because dockerd would otherwise answer the user's next creation itself, and the mesh would never see a changed
-/// definition (ADR 31).
+/// definition (docs/internals/design/networks.md).
 /// </summary>
 public sealed class WithheldMirrors(MeshContext context, NetworkBindings bindings)
 {

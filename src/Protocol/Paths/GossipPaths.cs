@@ -1,8 +1,9 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// The part of <see cref="PathProber"/> that finds the paths of gossip: whether this host is behind NAT, which relays and links it has, and the next hop to each peer
-/// (ADR 93). In a mesh of open hosts with one address each, it sends nothing after the join.
+/// The part of <see cref="PathProber"/> that finds the paths of gossip: whether this host is behind NAT, which relays
+/// and links it has, and the next hop to each peer (docs/internals/design/paths.md). In a mesh of open hosts with one
+/// address each, it sends nothing after the join.
 /// </summary>
 public sealed class GossipPaths
 {

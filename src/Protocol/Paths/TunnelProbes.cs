@@ -1,8 +1,9 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>
-/// Chooses the paths to tunnelled peers (ADR 93): direct if that answers, else through a relay. It judges by
-/// <see cref="TunnelPings"/>, which the far kernel answers, so a daemon that is killed moves no traffic (I3).
+/// Chooses the paths to tunnelled peers (docs/internals/design/paths.md): direct if that answers, else through a relay.
+/// It judges by <see cref="TunnelPings"/>, which the far kernel answers, so a daemon that is killed moves no traffic
+/// (I3).
 /// </summary>
 internal sealed class TunnelProbes(ProbeContext context)
 {

@@ -205,8 +205,8 @@ internal sealed class Rest(World world)
         ProblemBoard.Of(host.System!).Reported.Any(problem => problem.Type.Code == code && problem.Subject == network);
 
     /// <summary>
-    /// A user's network that was served in place of the mirror (ADR 35) cannot be removed while it has containers.
-    /// The host must report that.
+    /// A user's network that was served in place of the mirror cannot be removed while it has containers. The host must
+    /// report that.
     /// </summary>
     private static bool IsTakenByAnotherName(Host host, MeshView view, NetworkView network) =>
         host.Engine.Networks.Values

@@ -5,7 +5,9 @@ using static MeshNet.Simulation.Cluster.Placement;
 
 namespace MeshNet.Simulation.Scenarios;
 
-/// <summary>What becomes of the containers' packets when paths change or fail (ADR 78).</summary>
+/// <summary>
+/// What becomes of the containers' packets when paths change or fail (docs/internals/design/paths.md).
+/// </summary>
 internal static class NatPaths
 {
     private const int TenMinutes = 600_000;

@@ -8,7 +8,7 @@ namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// Publishes <see cref="LocalContainers"/>: each container's labels, process, namespace and links, from whichever of
-/// the join, Docker's API, the store and the kernel knows them first (ADR 123).
+/// the join, Docker's API, the store and the kernel knows them first (docs/internals/design/docker.md).
 /// </summary>
 public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 {

@@ -4,8 +4,8 @@ using MeshNet.Actors.Health;
 namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
-/// The endpoints' namespaces, which Docker names only once, so they are saved for the next daemon (ADR 43). A failure
-/// to save is a problem until the next success.
+/// The endpoints' namespaces, which Docker names only once, so they are saved for the next daemon
+/// (docs/internals/design/dns.md). A failure to save is a problem until the next success.
 /// </summary>
 internal sealed class SavedSandboxes(ISandboxMemory memory, ProblemReporter problems, ILoggingAdapter log)
 {

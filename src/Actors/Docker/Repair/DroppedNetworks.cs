@@ -4,8 +4,8 @@ using MeshNet.Protocol.Mesh;
 namespace MeshNet.Actors.Docker.Repair;
 
 /// <summary>
-/// Finds the networks that Docker 29 has dropped from containers at a failed start (ADR 130). Their settings are
-/// stored, because the daemon's own end can be what fails the start.
+/// Finds the networks that Docker 29 has dropped from containers at a failed start (docs/internals/design/docker.md).
+/// Their settings are stored, because the daemon's own end can be what fails the start.
 /// </summary>
 /// <param name="readConfig">Returns null for a container that is gone or cannot be read.</param>
 internal sealed class DroppedNetworks(IDurableStore store, Func<string, StoredContainer?> readConfig)

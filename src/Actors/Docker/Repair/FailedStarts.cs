@@ -6,7 +6,7 @@ namespace MeshNet.Actors.Docker.Repair;
 /// <summary>
 /// The one rule for starting a container: Docker itself has tried to, and has failed for lack of a network or of
 /// another container. Docker tries once after an exit, and once at its own start. Any other start is a user's, who got
-/// the error (ADR 32).
+/// the error (docs/internals/design/docker.md).
 /// </summary>
 internal sealed class FailedStarts(IDurableStore store)
 {
