@@ -35,7 +35,7 @@ internal static class Model
            select new Owner(container, mapping),
     ];
 
-    /// <summary>Published ports and ingress: docs/concepts/data-path.md and docs/guides/services.md.</summary>
+    /// <summary>Published ports and ingress: docs/concepts/bridge-differences.md, docs/guides/services.md.</summary>
     private static IEnumerable<Probe> AtHost(World world, Client client, int host, Port port)
     {
         Owner[] owners = Owners(world.Running, host, port);

@@ -17,8 +17,8 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_settings_pages_are_current()
     {
-        ReferencePage.Check("settings.md", SettingsReference.Of(section => !IsGossip(section) && section != "docker-api"));
-        ReferencePage.Check("gossip-settings.md", SettingsReference.Of(IsGossip));
+        ReferencePage.Check("settings.md", SettingsReference.Of("settings.md"));
+        ReferencePage.Check("tuning.md", SettingsReference.Of("tuning.md"));
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class ReferencePageTests
             ["`GET`, with any version prefix", "Parameters", "Filters"],
             DockerRoutes.Calls.Select(call => new[] { $"`{call.Path}`", CodeList(call.Parameters), CodeList(call.Filters) }));
 
-        ReferencePage.Check("docker-api.md", $"## Calls\n\n{calls}\n\n{SettingsReference.Of(section => section == "docker-api")}");
+        ReferencePage.Check("docker-api.md", $"## Calls\n\n{calls}\n\n{SettingsReference.Of("docker-api.md")}");
     }
 
     [Fact]
@@ -89,8 +89,6 @@ public sealed class ReferencePageTests
         [$"`{name}`", DocComments.Summary($"F:{type.FullName}.{field}") ?? throw new InvalidOperationException($"{type.Name}.{field} has no summary")];
 
     private static string CodeList(string[] words) => string.Join(", ", words.Select(word => $"`{word}`"));
-
-    private static bool IsGossip(string section) => section is "membership" or "nat" or "gossip";
 
     private static string[] Route(string method, string path, JsonElement operation) =>
     [

@@ -1,18 +1,21 @@
+using System.Text.RegularExpressions;
 using MeshNet.Architecture.Tests;
 
 namespace MeshNet.Node.Tests.Reference;
 
 /// <summary>hocon/reference.conf as Markdown: a table for each section, with the comments as descriptions.</summary>
-internal static class SettingsReference
+internal static partial class SettingsReference
 {
     public static IEnumerable<string> Names => Sections().SelectMany(section => section.Rows).Select(row => $"meshnet.{row[0].Trim('`')}");
 
-    /// <param name="isIncluded">Chooses sections by name; the top level has the empty name.</param>
-    public static string Of(Func<string, bool> isIncluded) => string.Join(
+    /// <summary>The settings that belong on this page of the reference.</summary>
+    public static string Of(string page) => string.Join(
         "\n\n",
-        Sections().Where(section => isIncluded(section.Name)).Select(section =>
-            (section.Name.Length == 0 ? "## General" : $"## {section.Name}\n\n{section.Description}")
-            + $"\n\n{Table(section.Rows)}"));
+        from section in Sections()
+        let rows = section.Rows.FindAll(row => PageOf(section.Name, row[1]) == page)
+        where rows.Count > 0
+        let heading = section.Name.Length == 0 ? "## General" : $"## {section.Name}\n\n{section.Description}"
+        select $"{heading}\n\n{Table(rows)}");
 
     public static string FilesAndPorts()
     {
@@ -20,6 +23,16 @@ internal static class SettingsReference
         return $"## Ports\n\n{Table(rows.Where(row => row[0].EndsWith("port`", StringComparison.Ordinal)))}\n\n"
             + $"## Files\n\n{Table(rows.Where(row => row[1].StartsWith("`\"/", StringComparison.Ordinal)))}";
     }
+
+    private static string PageOf(string section, string defaultValue) => section switch
+    {
+        "docker-api" => "docker-api.md",
+        "membership" or "gossip" => "tuning.md",
+        _ => Duration().IsMatch(defaultValue) ? "tuning.md" : "settings.md",
+    };
+
+    [GeneratedRegex(@"^`\d+(ms|s|m|h|d)`$")]
+    private static partial Regex Duration();
 
     private static string Table(IEnumerable<string[]> rows) => ReferencePage.Table(["Setting", "Default", "Meaning"], rows);
 
