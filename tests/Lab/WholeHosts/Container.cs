@@ -114,7 +114,7 @@ internal sealed record Mapping(Port Port, int Target, int[]? Hosts = null)
 {
     public bool OpensOn(int host) => (Hosts ?? Topology.Members).Contains(host);
 
-    /// <summary>A label at home that names no host leaves out the rented one: docs/guides/services.md.</summary>
+    /// <summary>A label at home that names no host leaves out the rented one: docs/guides/ingress.md.</summary>
     public bool OpensOn(int host, Container container) =>
         OpensOn(host) && (Hosts is not null || Topology.IsAtHome(host) || !Topology.IsAtHome(container.Host));
 

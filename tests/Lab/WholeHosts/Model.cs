@@ -35,7 +35,7 @@ internal static class Model
            select new Owner(container, mapping),
     ];
 
-    /// <summary>Published ports and ingress: docs/concepts/bridge-differences.md, docs/guides/services.md.</summary>
+    /// <summary>Published ports and ingress: docs/concepts/bridge-differences.md, docs/guides/ingress.md.</summary>
     private static IEnumerable<Probe> AtHost(World world, Client client, int host, Port port)
     {
         Owner[] owners = Owners(world.Running, host, port);
@@ -87,7 +87,7 @@ internal static class Model
         where !Topology.IsAtHome(container.Host) && container.CallsPeerFrom(port.Number)
         select container.Name;
 
-    /// <summary>A called peer that also comes through another host has one path: docs/reference/ingress.md.</summary>
+    /// <summary>A called peer that also comes through another host has one path: docs/guides/ingress.md.</summary>
     private static bool AnswersByIngress(Owner owner, Client client, int host) =>
         owner.Container.Host == host
         && client.IsAtHome == Topology.IsAtHome(host)
@@ -146,7 +146,7 @@ internal static class Model
             Source = Inventory.Key(client.Container!, network, family),
         };
 
-    /// <summary>A name leads to any container that has it on a shared network: docs/concepts/dns.md.</summary>
+    /// <summary>A name leads to any container that has it on a shared network: docs/guides/dns.md.</summary>
     private static IEnumerable<Probe> ByName(World world, Client client)
     {
         Port port = new(Container.OwnPort, "tcp");
