@@ -65,6 +65,7 @@ internal sealed class NameTables
         {
             Lookups = sandbox.Lookups,
             Project = ProjectOf(sandbox),
+            Own = [.. sandbox.Endpoints.Keys],
         };
     }
 

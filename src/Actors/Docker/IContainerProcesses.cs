@@ -65,6 +65,10 @@ public interface IContainerProcesses
     /// Whether a process has a directory of this host's disks mounted at one of these paths. False if it has exited.
     /// </summary>
     bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints);
+
+    /// <summary>Those of the TCP and UDP ports at which a process's network namespace serves other machines.</summary>
+    /// <returns>Null if the process has exited.</returns>
+    PortRange[]? FindListening(int process, PortRange[] ports);
 }
 
 /// <summary>On the event stream, perhaps twice: the runtime is creating a container's process.</summary>

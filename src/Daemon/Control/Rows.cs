@@ -145,7 +145,7 @@ public static class Rows
                endpoint.Mac.ToString(),
                NameOf(view, endpoint.Owner),
                endpoint.Record.ContainerId,
-               endpoint.Record.Health.ToString().ToLowerInvariant())
+               endpoint.Record.Health.ToText())
            {
                IPv6Address = network.Record.Ipv6Of(endpoint.Address)?.ToString() ?? "",
                NodeDead = endpoint.IsOnDeadHost,

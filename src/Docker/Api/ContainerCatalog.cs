@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Docker.Api;
@@ -16,6 +17,9 @@ internal sealed class ContainerCatalog
 
     /// <summary>The endpoints of containers that keep data on their host, by network and service.</summary>
     private readonly Dictionary<(NetworkId, string), Dictionary<EndpointId, EndpointView>> _copies = [];
+
+    /// <summary>The containers that have just started, and whose health in the API depends on their replicas.</summary>
+    private readonly HashSet<string> _newcomers = new(StringComparer.Ordinal);
 
     /// <summary>Null before the first view.</summary>
     public CatalogSnapshot? Current { get; private set; }
@@ -43,6 +47,12 @@ internal sealed class ContainerCatalog
         }
 
         ImmutableSortedDictionary<string, MeshContainer> containers = Current?.Containers ?? ImmutableSortedDictionary.Create<string, MeshContainer>(StringComparer.Ordinal);
+        if (touched.Count > 0)
+        {
+            touched.UnionWith(_newcomers);
+            _newcomers.Clear();
+        }
+
         foreach (string id in touched)
         {
             MeshContainer? before = containers.GetValueOrDefault(id);
@@ -130,9 +140,29 @@ internal sealed class ContainerCatalog
         string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
         StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
         ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode().SetItem(MeshContainer.HostLabel, hostName);
-        return new(id, sharer?.Name ?? record.Name, host, sharer?.Health ?? record.Health, labels, sharer?.Ports ?? record.Ports, attachments)
+        EndpointHealth health = sharer?.Health ?? record.Health;
+        if (health != health.ByDocker())
+        {
+            _newcomers.Add(id);
+            bool mayWait = attachments.Any(one => HasBetterReplica(view, one));
+            health = mayWait ? EndpointHealth.Starting : EndpointHealth.None;
+        }
+
+        return new(id, sharer?.Name ?? record.Name, host, health, labels, sharer?.Ports ?? record.Ports, attachments)
         {
             StackOwner = sharer is null ? null : record.ContainerId,
         };
+    }
+
+    /// <summary>Proxies skip a container that is starting, so it is called that only while another serves.</summary>
+    private bool HasBetterReplica(MeshView view, ContainerAttachment own)
+    {
+        NetworkView network = view.Networks[own.NetworkId];
+        string? project = own.Endpoint.Labels.Find(ComposeNames.ProjectLabel);
+        int rankMax = Math.Min(own.Endpoint.Health.Rank() - 1, EndpointHealth.Listening.Rank());
+        return Replicas.Of(network, network.Endpoints[own.Id])
+            .Where(other => other.Record.Health.Rank() <= rankMax)
+            .Where(other => other is { IsOnDeadHost: false, Rival: null } && !IsOtherCopy(view, network, other))
+            .Any(other => other.Record.Labels.Find(ComposeNames.ProjectLabel) == project);
     }
 }

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Processes;
 
@@ -59,6 +60,26 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) =>
         processes.HasLocalDirectory(process, mountPoints);
+
+    public PortRange[]? FindListening(int process, PortRange[] ports)
+    {
+        try
+        {
+            return [.. ports.GroupBy(port => port.Protocol).SelectMany(Open)];
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+
+        IEnumerable<PortRange> Open(IGrouping<string, PortRange> wanted)
+        {
+            IPEndPoint[] servers = [.. ListeningSockets.Of(process, wanted.Key).Where(IsReachable)];
+            return wanted.Where(range => servers.Any(server => range.Contains(wanted.Key, (ushort)server.Port)));
+        }
+
+        static bool IsReachable(IPEndPoint socket) => !IPAddress.IsLoopback(socket.Address);
+    }
 
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
     {

@@ -86,7 +86,8 @@ public static class IngressRows
     private static string Describe(IngressMember member, MeshView view)
     {
         string host = view.Nodes.TryGetValue(member.Host, out NodeRecord? node) ? node.Name : member.Host.ToShortString();
-        string health = member.Endpoint.IsOnDeadHost ? " (host dead)" : member.IsHealthy ? "" : $" ({member.Endpoint.Record.Health.ToString().ToLowerInvariant()})";
+        string state = member.IsHealthy ? "" : $" ({member.Endpoint.Record.Health.ToText()})";
+        string health = member.Endpoint.IsOnDeadHost ? " (host dead)" : state;
         return $"{TracePair.NameOf(member.Endpoint)} on {host}{health}";
     }
 }

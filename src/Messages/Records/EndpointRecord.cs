@@ -250,4 +250,10 @@ public enum EndpointHealth : byte
 
     /// <summary>Its processes are gone, and Docker has not deleted the endpoint yet. It gets no traffic, but keeps its address.</summary>
     Exited = 7,
+
+    /// <summary>It has replicas and no health check, has just started, and does not listen on its port yet.</summary>
+    NotListening = 8,
+
+    /// <summary>As <see cref="Starting"/>, but it has or had replicas, and listens on its port already.</summary>
+    Listening = 9,
 }

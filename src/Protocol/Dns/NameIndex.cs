@@ -139,6 +139,28 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>
     private Found Answer => field ??= Find();
 
+    private NamedEndpoints ForPeers => field ??= endpoints.Any(IsWatched) ? new([.. endpoints.Select(ByDocker)]) : this;
+
+    /// <summary>Replicas see each other whether or not they listen: some listen only after they have met.</summary>
+    /// <param name="asker">The endpoints of the container that looks the name up.</param>
+    public NamedEndpoints SeenBy(ReadOnlySpan<EndpointId> asker)
+    {
+        if (ForPeers == this)
+        {
+            return this;
+        }
+
+        foreach (EndpointView one in endpoints)
+        {
+            if (asker.Contains(one.Id))
+            {
+                return ForPeers;
+            }
+        }
+
+        return this;
+    }
+
     /// <summary>Those on one host.</summary>
     public NamedEndpoints On(NodeId host)
     {
@@ -214,17 +236,18 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
             [.. best.Select(endpoint => endpoint.Address)],
             [.. best.Where(one => !one.Record.Labels.Has(ContainerLabels.Ipv6Off)).Select(one => one.Address)],
             AreJoining: best.Length > 0 && best.All(endpoint => endpoint.Record.Health == EndpointHealth.Joining),
-            AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, 0),
+            AreHealthy: best.Length > 0 && RankOf(best[0]) == (false, Readiness.Ready),
             KeepData: endpoints.Any(endpoint => endpoint.Record.Labels.Has(ContainerLabels.LocalData)));
     }
 
     /// <summary>The smallest is the best.</summary>
-    private static (bool IsOnDeadHost, int Health) RankOf(EndpointView endpoint) => (endpoint.IsOnDeadHost, endpoint.Record.Health switch
-    {
-        EndpointHealth.None or EndpointHealth.Healthy => 0,
-        EndpointHealth.Paused => 2,
-        _ => 1,
-    });
+    private static (bool IsOnDeadHost, int Health) RankOf(EndpointView endpoint) =>
+        (endpoint.IsOnDeadHost, endpoint.Record.Health.Rank());
+
+    private static bool IsWatched(EndpointView one) => one.Record.Health != one.Record.Health.ByDocker();
+
+    private static EndpointView ByDocker(EndpointView one) =>
+        IsWatched(one) ? one with { Record = one.Record with { Health = one.Record.Health.ByDocker() } } : one;
 
     /// <summary>The endpoint's index or insertion point.</summary>
     private int IndexOf(EndpointView endpoint)

@@ -48,9 +48,9 @@ public sealed partial class NameTable
         return (network, service, type) switch
         {
             (null, _, _) => NameAnswer.NoSuchName,
-            (_, { } served, DnsType.Srv or DnsType.Any) => network.Serving(name, served, Project),
-            (_, null, DnsType.A or DnsType.Any) => network.Answer(name, Project),
-            (_, null, DnsType.Aaaa) => network.AnswerIpv6(name, Project),
+            (_, { } served, DnsType.Srv or DnsType.Any) => network.Serving(name, served, Project, Own.AsSpan()),
+            (_, null, DnsType.A or DnsType.Any) => network.Answer(name, Project, Own.AsSpan()),
+            (_, null, DnsType.Aaaa) => network.AnswerIpv6(name, Project, Own.AsSpan()),
             _ => NameAnswer.NoData,
         };
     }

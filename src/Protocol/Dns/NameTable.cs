@@ -30,6 +30,9 @@ public sealed partial class NameTable
     /// <summary>The container's Compose project: empty if it has none, and null until the mesh knows.</summary>
     public string? Project { get; init; } = "";
 
+    /// <summary>The container's own endpoints.</summary>
+    public ImmutableArray<EndpointId> Own { get; init; } = [];
+
     /// <summary>Null if no egress list affects the container's lookups.</summary>
     public LookupRules? Lookups { get; init; }
 
@@ -96,8 +99,10 @@ public sealed partial class NameTable
         // An upstream AAAA would bypass the overlay. MX is empty as in Docker, so that mail goes to the container.
         if (Locate(question.Name) is { } place)
         {
-            return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4) ? place.Network.Answer(place.Name)
-                : question.Type is DnsType.Aaaa or DnsType.Any ? place.Network.AnswerIpv6(place.Name)
+            return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4)
+                ? place.Network.Answer(place.Name, asker: Own.AsSpan())
+                : question.Type is DnsType.Aaaa or DnsType.Any
+                ? place.Network.AnswerIpv6(place.Name, asker: Own.AsSpan())
                 : NameAnswer.NoData with { MayBePublic = question.Type != DnsType.Mx && MayBePublic(question.Name) };
         }
 
@@ -110,7 +115,7 @@ public sealed partial class NameTable
         if (isService && Locate(service.Host) is { } host)
         {
             NameAnswer served = question.Type is DnsType.Srv or DnsType.Any
-                ? InDomainOf(question.Name, host.Network.Serving(host.Name, service))
+                ? InDomainOf(question.Name, host.Network.Serving(host.Name, service, asker: Own.AsSpan()))
                 : NameAnswer.NoData;
             return served with { MayBePublic = served.Kind == NameAnswerKind.NoData && MayBePublic(service.Host) };
         }

@@ -117,26 +117,30 @@ public sealed class NetworkNames
     ];
 
     /// <summary>The A answer for a name that <see cref="Find"/> finds.</summary>
-    public NameAnswer Answer(NameText name, string? project = null) =>
+    /// <param name="asker">The endpoints of the container that asks.</param>
+    public NameAnswer Answer(NameText name, string? project = null, ReadOnlySpan<EndpointId> asker = default) =>
         !Record.HasIpv4 ? NameAnswer.NoData
-        : project is not null ? OfContainers(name, project)
+        : project is not null ? OfContainers(name, project, asker)
         : _auxiliary.TryGetValue(name, out Auxiliary? auxiliary) && IsContainers(name) && IsVacant(auxiliary.Address)
             ? auxiliary.Answer
-        : OfContainers(name, project);
+        : OfContainers(name, project, asker);
 
     /// <summary>The AAAA answer. VIPs are IPv4 only, so this returns the containers' own addresses.</summary>
-    public NameAnswer AnswerIpv6(NameText name, string? project = null) =>
-        Record.Ipv6 is not null && Select(name, project).AddressesWithIpv6 is { IsEmpty: false } addresses
-            ? OfContainers(name, project) with { Addresses = addresses, Ipv6Network = Record }
+    public NameAnswer AnswerIpv6(NameText name, string? project = null, ReadOnlySpan<EndpointId> asker = default) =>
+        Record.Ipv6 is not null
+        && Select(name, project).SeenBy(asker).AddressesWithIpv6 is { IsEmpty: false } addresses
+            ? OfContainers(name, project, asker) with { Addresses = addresses, Ipv6Network = Record }
             : NameAnswer.NoData;
 
     /// <summary>The SRV answer: containers with this name that serve the port.</summary>
-    public NameAnswer Serving(NameText name, ServiceName service, string? project = null)
+    public NameAnswer Serving(
+        NameText name, ServiceName service, string? project = null, ReadOnlySpan<EndpointId> asker = default)
     {
+        NamedEndpoints found = Select(name, project).SeenBy(asker);
         if (!_served.TryGetValue(name, out Served? served) || served.Port != service.Port || served.Protocol != service.Protocol
-            || served.Project != project)
+            || served.Among != found)
         {
-            served = FindServing(name, project, service.Protocol.ToString(), service.Port);
+            served = FindServing(found, service.Protocol.ToString(), service.Port);
             _served = _served.SetItem(name.ToString(), served);
         }
 
@@ -202,17 +206,17 @@ public sealed class NetworkNames
         return _index.Value[IsList(unqualified) ? unqualified[AllOf.Length..] : unqualified].On(host);
     }
 
-    private NameAnswer OfContainers(NameText name, string? project)
+    private NameAnswer OfContainers(NameText name, string? project, ReadOnlySpan<EndpointId> asker)
     {
-        NamedEndpoints found = Select(name, project);
+        NamedEndpoints found = Select(name, project).SeenBy(asker);
         bool isList = IsList(name);
         return (_answersOne && !isList ? NameAnswer.OneOf(found.Addresses) : NameAnswer.Of(found.Addresses)) with { IsEarly = !isList && found.AreJoining };
     }
 
-    private Served FindServing(NameText name, string? project, string protocol, ushort port) => new(
-        project, protocol, port,
+    private Served FindServing(NamedEndpoints among, string protocol, ushort port) => new(
+        among, protocol, port,
     [
-        .. Find(name, project).Select(_index.Value.HolderOf).OfType<EndpointView>()
+        .. among.Addresses.Select(_index.Value.HolderOf).OfType<EndpointView>()
             .Where(holder => holder.Record.Ports.Any(ports => ports.Contains(protocol, port)))
             .Select(holder => PointerTo(holder.Address)!).Where(pointer => pointer.Length > 0),
     ]);
@@ -258,5 +262,5 @@ public sealed class NetworkNames
         public NameAnswer Answer { get; } = NameAnswer.Of([Address]);
     }
 
-    private sealed record Served(string? Project, string Protocol, ushort Port, ImmutableArray<string> Hosts);
+    private sealed record Served(NamedEndpoints Among, string Protocol, ushort Port, ImmutableArray<string> Hosts);
 }

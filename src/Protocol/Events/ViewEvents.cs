@@ -85,7 +85,8 @@ public static class ViewEvents
         HealthOf(endpoint.Record) is var health and not EndpointHealth.None ? $", health {health.ToString().ToLowerInvariant()}" : "";
 
     /// <summary>Every container is briefly joining, which is not worth an event.</summary>
-    private static EndpointHealth HealthOf(EndpointRecord record) => record.Health == EndpointHealth.Joining ? EndpointHealth.None : record.Health;
+    private static EndpointHealth HealthOf(EndpointRecord record) =>
+        record.Health == EndpointHealth.Joining ? EndpointHealth.None : record.Health.ByDocker();
 
     private static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();
 }

@@ -82,7 +82,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
             .. asking
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || MayUsePortOf(member.Host))
                 .GroupBy(member => (
-                    member.Endpoint.IsOnDeadHost, IsSick: !member.IsHealthy, IsSilent: silent.Contains(member.Host),
+                    member.Endpoint.IsOnDeadHost, member.Endpoint.Record.Health.Rank(),
+                    IsSilent: silent.Contains(member.Host),
                     IsFar: member.Host != view.Self && !paths.IsNear(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),
         ];

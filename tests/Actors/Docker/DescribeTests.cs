@@ -464,6 +464,50 @@ public sealed class DescribeTests : EngineTestKit
 
     private static DockerOptions ForTraefik => new() { LabelPrefixes = ["traefik."] };
 
+    [Theory]
+    [InlineData(true, EndpointHealth.None, EndpointHealth.NotListening, EndpointHealth.None)]
+    [InlineData(true, EndpointHealth.Starting, EndpointHealth.Starting, EndpointHealth.Listening)]
+    [InlineData(true, EndpointHealth.Healthy, EndpointHealth.Healthy, EndpointHealth.Healthy)]
+    [InlineData(false, EndpointHealth.None, EndpointHealth.None, EndpointHealth.None)]
+    public void A_replica_is_ready_once_it_listens(
+        bool hasReplica, EndpointHealth byDocker, EndpointHealth before, EndpointHealth after)
+    {
+        StartServer(hasReplica, byDocker);
+        Assert.Equal(before, Healths().Last());
+        Engine.Listening = [443];
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(after, Healths().Last());
+    }
+
+    [Fact]
+    public void A_replica_that_never_listens_is_held_back_only_for_a_while()
+    {
+        StartServer(hasReplica: true, EndpointHealth.None);
+        Advance(TimeSpan.FromSeconds(ListenWatch.WatchSecondsMax - 2));
+        Assert.Equal(EndpointHealth.NotListening, Healths().Last());
+        Advance(TimeSpan.FromSeconds(4));
+        Assert.Equal(EndpointHealth.None, Healths().Last());
+    }
+
+    private void StartServer(bool hasReplica, EndpointHealth health)
+    {
+        if (hasReplica)
+        {
+            ShareName();
+        }
+
+        Engine.Listening = [22];
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with
+        {
+            Health = health,
+            ExposedPorts = ["80/tcp", "443/tcp"],
+            Endpoints = [new(EngineDemo, EngineEndpointId, []) { NetworkName = "demo" }],
+        };
+        Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));
+        Start();
+    }
+
     private void StartWithWeb()
     {
         Engine.Containers.Add(Mesh.Container('c', "web", mode: "demo"));

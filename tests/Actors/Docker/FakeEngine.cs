@@ -87,6 +87,12 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) => mountPoints.Contains("/local");
 
+    /// <summary>The ports on which every container listens; null if sockets cannot be read.</summary>
+    public int[]? Listening { get; set; }
+
+    public PortRange[]? FindListening(int process, PortRange[] ports) =>
+        Listening is { } open ? [.. ports.Where(port => open.Contains(port.First))] : null;
+
     /// <summary>An event about something that happened a while ago, so no process changes.</summary>
     public void EmitLate(EngineEventKind kind, string networkId = "", string driver = "", string containerId = "", long time = 1)
     {

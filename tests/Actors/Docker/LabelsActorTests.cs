@@ -32,12 +32,16 @@ public sealed class LabelsActorTests : LabelsTestKit
     }
 
     [Theory]
-    [InlineData("meshnet.", EndpointHealth.Joining)]
-    [InlineData("traefik.", EndpointHealth.None)]
-    public void A_container_with_replicated_labels_is_joining_until_it_is_described(string prefix, EndpointHealth health)
+    [InlineData("meshnet.", true, EndpointHealth.Joining)]
+    [InlineData("traefik.", true, EndpointHealth.Joining)]
+    [InlineData("meshnet.", false, EndpointHealth.Joining)]
+    [InlineData("traefik.", false, EndpointHealth.None)]
+    public void A_container_with_an_alias_or_replicated_labels_is_joining_until_it_is_described(
+        string prefix, bool hasAlias, EndpointHealth health)
     {
         Start(new() { LabelPrefixes = [prefix] });
-        Starting(process: 41);
+        Engine.Containers.Add(hasAlias ? Created : Created with { Labels = Created.Labels.Remove("meshnet.aliases") });
+        Engine.Processes[Web] = 41;
         Connect();
         Assert.Equal(health, Assert.Single(Questions<AttachContainer>()).Health);
     }

@@ -25,6 +25,24 @@ public sealed class ContainerCatalogTests
     }
 
     [Fact]
+    public void A_proxy_always_sees_the_replica_that_serves()
+    {
+        (EndpointHealth Old, EndpointHealth New, string Ready)[] update =
+        [
+            (EndpointHealth.None, EndpointHealth.NotListening, "old"),
+            (EndpointHealth.NotListening, EndpointHealth.NotListening, "old new"),
+            (EndpointHealth.Healthy, EndpointHealth.Listening, "old"),
+            (EndpointHealth.Stopping, EndpointHealth.Listening, "new"),
+        ];
+        foreach ((EndpointHealth old, EndpointHealth next, string ready) in update)
+        {
+            Follow(View([Endpoint('a', "old", old, "web"), Endpoint('b', "new", next, "web")]));
+            IEnumerable<MeshContainer> listed = _catalog.Current!.Containers.Values.Where(one => one.IsReady);
+            Assert.Equal(ready, string.Join(' ', listed.Select(one => one.Name)));
+        }
+    }
+
+    [Fact]
     public void A_container_that_shares_a_network_stack_has_its_own_health_and_the_owner_s_address()
     {
         EndpointView vpn = Endpoint('a', "vpn", EndpointHealth.Unhealthy);

@@ -37,7 +37,8 @@ public sealed class QualifiedNameTests
     [Theory]
     [InlineData(EndpointHealth.Unhealthy, EndpointHealth.Healthy, "4")]
     [InlineData(EndpointHealth.Starting, EndpointHealth.None, "4")]
-    [InlineData(EndpointHealth.Stopping, EndpointHealth.Unhealthy, "2 3 4")]
+    [InlineData(EndpointHealth.Starting, EndpointHealth.Unhealthy, "2 3 4")]
+    [InlineData(EndpointHealth.Stopping, EndpointHealth.Unhealthy, "4")]
     [InlineData(EndpointHealth.Healthy, EndpointHealth.Healthy, "2 3")]
     public void The_nearest_are_this_hosts_only_while_they_are_healthy(EndpointHealth here, EndpointHealth there, string expected) =>
         Assert.Equal(expected, Addresses(Table(here, there), "nearest.web"));

@@ -96,6 +96,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) => false;
 
+    public PortRange[]? FindListening(int process, PortRange[] ports) => null;
+
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.TryGetValue(containerId, out Container? container) ? container.ProcessId : 0);
 

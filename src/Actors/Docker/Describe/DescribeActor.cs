@@ -1,5 +1,7 @@
 using MeshNet.Actors.Docker.Inspect;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
@@ -19,6 +21,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private readonly ContainerInventory _inventory = new();
     private readonly SharedStacks _stacks = new();
     private readonly StopDrain _drain;
+    private readonly ListenWatch _listening;
     private readonly SplitData _splitData = new(new(Context.System));
     private readonly ProblemReporter _reporter = new(Context.System);
     private readonly SortedDictionary<string, Problem[]> _problems = new(StringComparer.Ordinal);
@@ -33,7 +36,9 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         _mesh = mesh;
         _options = options;
         _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Describe);
+        _listening = new(processes, Timers, Context.System.Scheduler, HasReplica);
         Receive<InspectedContainers>(OnInspected);
+        Receive<ListenWatch.Due>(due => OnDue(due.Id));
         Receive<EngineEvent>(OnEvent);
         Receive<SignalNoted>(noted => _drain.OnNoted(noted.Id));
         Receive<StopDrain.NoSignal>(none => _drain.Undrain(none.Id));
@@ -215,7 +220,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     {
         if (_inspected.Running.TryGetValue(id, out EngineContainerDetails? details))
         {
-            Describe(_drain.IsStopping(id) ? details with { Health = EndpointHealth.Stopping } : details);
+            Describe(details with { Health = HealthOf(details) });
             _inventory.Put(details, _inspected, _view!);
         }
         else
@@ -223,7 +228,39 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
             Report(id, []);
             _stacks.Remove(id);
             _inventory.Remove(id);
+            _listening.Forget(id);
         }
+    }
+
+    private EndpointHealth HealthOf(EngineContainerDetails details)
+    {
+        if (_drain.IsStopping(details.Id))
+        {
+            return EndpointHealth.Stopping;
+        }
+
+        return DetailsChecks.IsOnMesh(details, _view!) ? _listening.HealthOf(details) : details.Health;
+    }
+
+    private void OnDue(string id)
+    {
+        if (_inspected.Running.TryGetValue(id, out EngineContainerDetails? details) && _listening.HasChanged(details))
+        {
+            Describe(id);
+        }
+    }
+
+    /// <summary>Reads the container's details, because the view may lack its names, or even its endpoints.</summary>
+    private bool HasReplica(EngineContainerDetails details)
+    {
+        LabelRequest? request = LabelRequest.Read(EngineNames.NoneMode, details.Labels);
+        IEnumerable<string> aliases = details.Endpoints.SelectMany(endpoint => endpoint.Aliases);
+        string[] names = [details.Name, .. aliases, .. details.Labels.Services(), .. request?.Aliases ?? []];
+        ContainerLabels labels = LabelSelection.Of(details.Labels, _options.LabelPrefixes).Replicated;
+        string[] joined = [.. details.Endpoints.Select(endpoint => endpoint.NetworkName), .. request?.Networks ?? []];
+        return _view!.Networks.Values.Where(network => joined.Contains(network.Record.Name))
+            .SelectMany(network => Replicas.With(network, names, labels))
+            .Any(other => other.Record.ContainerId != details.Id);
     }
 
     private void Describe(EngineContainerDetails details)

@@ -122,16 +122,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         where !one.Endpoint.Record.Labels.IsEmpty || HasReplica(one.Network, one.Endpoint)
         select one.Endpoint;
 
-    /// <summary>Whether another container shares one of its DNS names, or has the same replicated labels.</summary>
-    private static bool HasReplica(NetworkView network, EndpointView one)
-    {
-        HashSet<string> names = new(NamesOf(one), NameComparer.Instance);
-        ContainerLabels labels = one.Record.Labels;
-        return network.Endpoints.Values.Any(other => other.Id != one.Id && (NamesOf(other).Any(names.Contains) || (!labels.IsEmpty && other.Record.Labels == labels)));
-    }
-
-    private static IEnumerable<string> NamesOf(EndpointView endpoint) =>
-        NameIndex.AliasesOf(endpoint.Record).Append(endpoint.Name).Where(name => name.Length > 0);
+    private static bool HasReplica(NetworkView network, EndpointView one) => Replicas.Of(network, one).Any();
 
     /// <summary>No signal has followed Docker's state write.</summary>
     public sealed record NoSignal(string Id);

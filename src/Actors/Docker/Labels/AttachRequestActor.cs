@@ -102,8 +102,10 @@ internal sealed class AttachRequestActor(
         IsNameGenerated = _container.IsNameGenerated,
         IsJob = ComposeJob.IsJob(Request.Labels),
         Allow = EffectiveLabels.PolicyOf(Request.Labels, Named(Request.Networks[index])?.Record),
-        // A proxy must not see the container before its labels and health are known.
-        Health = LabelSelection.Of(Request.Labels, options.LabelPrefixes).Replicated.IsEmpty ? EndpointHealth.None : EndpointHealth.Joining,
+        // Neither a proxy nor the clients of a shared name may use the container before its health is known.
+        Health = Request.Aliases.IsEmpty && LabelSelection.Of(Request.Labels, options.LabelPrefixes).Replicated.IsEmpty
+            ? EndpointHealth.None
+            : EndpointHealth.Joining,
     };
 
     private uint? AddressIn(string network) => Named(network) is { } known

@@ -1,0 +1,112 @@
+using MeshNet.Protocol.Ingress;
+
+namespace MeshNet.Actors.Docker.Describe;
+
+/// <summary>
+/// Watches a container's sockets from its start until it listens, so that its replicas keep the requests meanwhile.
+/// The mesh hears of that only if it has replicas.
+/// </summary>
+/// <param name="timers">Of the owning actor, which calls <see cref="HasChanged"/> at each <see cref="Due"/>.</param>
+/// <param name="hasReplica">Whether another container can take a container's requests.</param>
+internal sealed class ListenWatch(
+    IContainerProcesses processes,
+    ITimerScheduler timers,
+    ITimeProvider clock,
+    Func<EngineContainerDetails, bool> hasReplica)
+{
+    /// <limit of="Containers" beyond="it gets requests like its replicas">
+    /// Seconds for which a new replica that does not listen is held back
+    /// </limit>
+    public const int WatchSecondsMax = 120;
+
+    private static readonly TimeSpan s_intervalMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_intervalMax = TimeSpan.FromMilliseconds(500);
+
+    private readonly SortedDictionary<string, Watch> _watches = new(StringComparer.Ordinal);
+
+    /// <summary>Docker's health, refined by the sockets. The first call for a process begins a watch.</summary>
+    public EndpointHealth HealthOf(EngineContainerDetails container)
+    {
+        if (_watches.GetValueOrDefault(container.Id)?.Process != container.ProcessId)
+        {
+            _watches[container.Id] = new(container.ProcessId, clock.MonotonicClock - AgeOf(container));
+            HasChanged(container);
+        }
+
+        return (container.Health, _watches[container.Id].Seen) switch
+        {
+            (EndpointHealth.None, EndpointHealth.NotListening) => EndpointHealth.NotListening,
+            (EndpointHealth.Starting, EndpointHealth.Listening) => EndpointHealth.Listening,
+            _ => container.Health,
+        };
+    }
+
+    /// <summary>Looks at the sockets, and sets the timer for the next look unless the watch is over.</summary>
+    public bool HasChanged(EngineContainerDetails container)
+    {
+        if (!_watches.TryGetValue(container.Id, out Watch? watch))
+        {
+            return false;
+        }
+
+        TimeSpan age = clock.MonotonicClock - watch.Start;
+        bool mayListen = age.TotalSeconds < WatchSecondsMax && container.Health != EndpointHealth.Healthy;
+        bool? listens = mayListen ? Listens(container) : null;
+        if (listens == false)
+        {
+            long interval = Math.Clamp(age.Ticks / 10, s_intervalMin.Ticks, s_intervalMax.Ticks);
+            timers.StartSingleTimer(new Due(container.Id), new Due(container.Id), TimeSpan.FromTicks(interval));
+        }
+
+        EndpointHealth seen = listens switch
+        {
+            true when hasReplica(container) => EndpointHealth.Listening,
+            false when hasReplica(container) => EndpointHealth.NotListening,
+            _ => EndpointHealth.None,
+        };
+        _watches[container.Id] = watch with { Seen = seen };
+        return seen != watch.Seen;
+    }
+
+    public void Forget(string id)
+    {
+        timers.Cancel(new Due(id));
+        _watches.Remove(id);
+    }
+
+    /// <summary>A restart of the daemon must not begin the wait again.</summary>
+    private TimeSpan AgeOf(EngineContainerDetails container) =>
+        DateTimeOffset.TryParse(container.StartedAt, CultureInfo.InvariantCulture, out DateTimeOffset start)
+        && start < clock.Now
+            ? clock.Now - start
+            : TimeSpan.Zero;
+
+    /// <summary>
+    /// A user asks for each ingress port, so all of them must be open. An image often exposes ports that it does not
+    /// use, and a server binds those of a range as needed, so of these one is enough.
+    /// </summary>
+    /// <returns>Null if it names no port, or its sockets cannot be read.</returns>
+    private bool? Listens(EngineContainerDetails container)
+    {
+        IEnumerable<PortRange> ingress = container.Labels.TryGetValue(EngineNames.IngressLabel, out string? label)
+            ? IngressLabel.Read(label).Ports.Select(port => port.ContainerPorts)
+            : [];
+        PortRange[] required = [.. ingress.Where(port => port.Count == 1 && IsVisible(port))];
+        PortRange[] ports = required.Length > 0
+            ? required
+            : [.. ExposedPorts.Gather(container.ExposedPorts).Concat(ingress).Where(IsVisible)];
+        if (ports.Length == 0 || processes.FindListening(container.ProcessId, ports) is not { } open)
+        {
+            return null;
+        }
+
+        return open.Length >= Math.Max(required.Length, 1);
+
+        static bool IsVisible(PortRange port) => port.Protocol is "tcp" or "udp";
+    }
+
+    public sealed record Due(string Id);
+
+    /// <param name="Start">On the monotonic clock.</param>
+    private sealed record Watch(int Process, TimeSpan Start, EndpointHealth Seen = EndpointHealth.None);
+}
