@@ -6,7 +6,14 @@ namespace MeshNet.Contracts;
 /// <param name="PublicKey">In Base64, as <c>wg pubkey</c> prints it.</param>
 /// <param name="TtlSeconds">When its access ends; 0 for never.</param>
 /// <param name="Endpoint">Where it reaches this host, as HOST[:PORT] or an edge; empty for the advertised name or address, or behind NAT an edge.</param>
-public sealed record ClientRequest(string Name, ImmutableArray<string> Networks, string PublicKey, int TtlSeconds = 0, string Endpoint = "");
+/// <param name="To">The only services that it may reach, as in "photos tcp/80,443, wiki"; null for all.</param>
+public sealed record ClientRequest(
+    string Name,
+    ImmutableArray<string> Networks,
+    string PublicKey,
+    int TtlSeconds = 0,
+    string Endpoint = "",
+    string? To = null);
 
 /// <summary>The values of a new client's WireGuard configuration.</summary>
 /// <param name="Addresses">The client's own, with the prefix lengths of their subnets.</param>
@@ -20,6 +27,9 @@ public sealed record ClientConfiguration(
     /// <summary>The edge through which it connects; null if it connects to the host itself.</summary>
     public string? Edge { get; init; }
 
+    /// <summary>What it can reach, in words.</summary>
+    public string? Reach { get; init; }
+
     /// <summary>The configuration file. Only <c>meshnet client add</c> fills it in, because the daemon never sees the private key.</summary>
     public string Text { get; init; } = "";
 }
@@ -29,6 +39,9 @@ public sealed record ClientConfiguration(
 /// <param name="Expires">Null for never.</param>
 public sealed record ClientRow(string Name, string Node, ImmutableArray<string> Networks, ImmutableArray<string> Addresses, string PublicKey, DateTime? Expires)
 {
+    /// <summary>The only services that it may reach; null if it may reach its whole networks.</summary>
+    public string? To { get; init; }
+
     /// <summary>Null if it is not known, because the client's host was not asked or did not answer.</summary>
     public ClientTrafficRow? Traffic { get; init; }
 }

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Clients;
 
@@ -37,13 +38,20 @@ internal sealed class ClientPlanner
         List<PlannedClient> planned = [];
         SortedDictionary<byte, NameTable> names = [];
         foreach (IGrouping<string, ClientView> alike in clients.OrderBy(client => client.Record.Number)
-            .GroupBy(client => string.Join(' ', client.Endpoints.Select(own => own.Network.Id).Order())))
+            .GroupBy(ResolverKeyOf))
         {
             byte resolver = alike.First().Record.Number;
-            names[resolver] = new(alike.First().Endpoints.Select(own => _tables.Names(own.Network.Id)!)) { IsForClient = true };
+            names[resolver] = new(alike.First().Endpoints.Select(own => _tables.Names(own.Network.Id)!))
+            {
+                IsForClient = true,
+                OnlyNames = NamesOf(alike.First()),
+            };
             foreach (ClientView client in alike)
             {
-                PlannedClient next = new(client.Record, [.. LinksOf(client, links)], resolver);
+                PlannedClient next = new(client.Record, [.. LinksOf(client, links)], resolver)
+                {
+                    Destinations = [.. DestinationsOf(client).Distinct()],
+                };
                 if (!next.Links.IsEmpty)
                 {
                     planned.Add(next with { Former = [.. FormerOf(client, next, planned)] });
@@ -55,6 +63,21 @@ internal sealed class ClientPlanner
             network.Others.Values.Union(network.View.Record.Parts.Select(part => part.Gateway)).Order().SelectMany(network.View.Record.AddressesOf));
         return (new([.. planned], [.. denied]), names);
     }
+
+    private static ImmutableArray<string>? NamesOf(ClientView client) =>
+        client.Record.Destinations.IsEmpty ? null : [.. client.Record.Destinations.Select(rule => rule.From)];
+
+    /// <summary>Clients that resolve the same names share a DNS server.</summary>
+    private static string ResolverKeyOf(ClientView client) =>
+        string.Join(' ', client.Endpoints.Select(own => $"{own.Network.Id}").Order(StringComparer.Ordinal))
+        + $": {string.Join(' ', NamesOf(client) ?? [])}";
+
+    private IEnumerable<ClientDestination> DestinationsOf(ClientView client) =>
+        from rule in client.Record.Destinations
+        from own in client.Endpoints
+        from container in Destinations.Matching(rule, _tables.Names(own.Network.Id)!)
+        from address in own.Network.Record.AddressesOf(container.Address)
+        select new ClientDestination(address, rule.Protocol.Length == 0 ? null : rule.Ports);
 
     /// <summary>
     /// A removed network's subnet may be in use again, and an address can be routed to only one place. IPv6 is set up

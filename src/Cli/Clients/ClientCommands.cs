@@ -23,6 +23,11 @@ public static class ClientCommands
     {
         Argument<string> name = new("name");
         Option<string[]> networks = new("--network") { Description = "A network that it may reach; repeatable", Required = true };
+        Option<string[]> to = new("--to")
+        {
+            Description = "Limit it to a service and its ports, such as 'photos tcp/80,443'; repeatable",
+            Arity = ArgumentArity.OneOrMore,
+        };
         Option<string> publicKey = new("--public-key") { Description = "A key made on the device; default: print a new private key" };
         Option<string> ttl = new("--ttl")
         {
@@ -36,7 +41,7 @@ public static class ClientCommands
         Option<bool> qr = new("--qr") { Description = "Also print a QR code, on standard error" };
         Command command = new("add", "Add a client to this host and print its configuration")
         {
-            name, networks, publicKey, ttl, noDns, endpoint, qr, context.Json,
+            name, networks, to, publicKey, ttl, noDns, endpoint, qr, context.Json,
         };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
@@ -51,7 +56,8 @@ public static class ClientCommands
                 [.. parsed.GetValue(networks)!.SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))],
                 parsed.GetValue(publicKey) ?? secret!.Public,
                 parsed.GetValue(ttl) is { } text ? (int)DurationOption.Parse(ttl.Name, text).TotalSeconds : 0,
-                parsed.GetValue(endpoint) ?? "");
+                parsed.GetValue(endpoint) ?? "",
+                parsed.GetValue(to) is [_, ..] services ? string.Join(", ", services) : null);
             using DaemonClient daemon = context.Connect(parsed);
             ClientConfiguration added = await daemon.PostAsync(
                 ClientPaths.Local,
@@ -79,6 +85,7 @@ public static class ClientCommands
 
     private static void PrintAdvice(TextWriter error, ClientRequest request, ClientConfiguration added)
     {
+        error.WriteLine(added.Reach);
         if (added.Edge is { } edge)
         {
             string lan = request.Endpoint.Length == 0 ? " For a device that stays on the LAN, use --endpoint." : "";
@@ -136,7 +143,7 @@ public static class ClientCommands
     [
         client.Name,
         client.Node,
-        string.Join(", ", client.Networks),
+        string.Join(", ", client.Networks) + (client.To is null ? "" : $" (only {client.To})"),
         string.Join(", ", client.Addresses),
         client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{Durations.Format(DateTime.UtcNow - last)} ago" : "never",
         Bytes(client.Traffic?.ReceivedBytes),

@@ -109,8 +109,7 @@ public sealed class ConnectionProbe(
         int client = port.Protocol == "tcp" ? await ProcessOfAsync(pair.From).ConfigureAwait(false) : 0;
         return client == 0 ? known : await ConnectAsync(known, client, new(address, port.First)).ConfigureAwait(false);
 
-        bool IsAllowed(PortRange one) =>
-            policy.AllowsAll(pair.From, pair.To) || policy.RuleFor(pair.From, pair.To, one.Protocol, one.First) != null;
+        bool IsAllowed(PortRange one) => policy.Allows(pair.From, pair.To, one.Protocol, one.First);
     }
 
     private async Task<TraceConnection> ToAddressAsync(string from, IPAddress? address, PortRange port)

@@ -126,7 +126,8 @@ public static class TraceProblems
 
     public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
         PortDenied,
-        "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
+        "{peer} denies pings from {container}, by its label, its network's icc=false or a client's --to, so the path "
+            + "cannot be probed",
         Remedy.Inspect("meshnet policy ls"))
     {
         Severity = Severity.Warning,

@@ -7,6 +7,7 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Edges;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Clients;
 
@@ -22,7 +23,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
 
     public async Task<ClientConfiguration> AddAsync(ClientRequest request, CancellationToken cancellation)
     {
-        AddClient asked = Read(request);
+        AddClient asked = Read(request) with { Destinations = ReadDestinations(request.To) };
         (string endpoint, string? edge) = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
 
         // Not cancelled from here on: a client whose configuration nobody has would only block its name.
@@ -98,6 +99,12 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
             request.Name, request.Networks, key,
             request.TtlSeconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + request.TtlSeconds + 1));
 
+    private static ValueArray<AllowRule> ReadDestinations(string? text) => text is null
+        ? []
+        : Destinations.Parse(text) ?? throw ControlException.BadRequest(
+            $"'{Printable.Shorten(Printable.Of(text))}' is not a list of services: write each name with its ports, as "
+            + $"in 'photos tcp/80,443, wiki', and at most {AllowLabel.RulesMax} names or ports");
+
     private static ClientConfiguration Configuration(MeshView view, ClientView client, WireGuardKey hostKey, string endpoint)
     {
         NetworkRecord[] networks = [.. client.Endpoints.Select(own => own.Network.Record)];
@@ -116,6 +123,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         {
             // One domain serves all networks: a name such as shop_default is no valid host name, and apps check that.
             SearchDomains = [NameTable.Domain],
+            Reach = Destinations.Describe(client),
         };
     }
 
@@ -127,6 +135,9 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         $"{client.Record.Key}",
         client.Record.Expires?.UtcDateTime)
     {
+        To = client.Record.Destinations is { IsEmpty: false } rules
+            ? string.Join(", ", rules.Select(Destinations.ToText))
+            : null,
         Traffic = traffic is null ? null : new(traffic.LastHandshake?.UtcDateTime, traffic.Received, traffic.Sent),
     };
 

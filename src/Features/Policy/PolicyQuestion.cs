@@ -24,8 +24,7 @@ public static class PolicyQuestion
             .. from same in pairs.GroupBy(pair => pair.Network.Id)
                let policy = new NetworkPolicy(same.First().Network)
                from pair in same
-               where policy.RuleFor(pair.From, pair.To, wanted.Protocol, wanted.First) is null
-               where policy.Of(pair.To) is not null
+               where !policy.Allows(pair.From, pair.To, wanted.Protocol, wanted.First)
                select pair,
         ];
         TracePair shown = denied.FirstOrDefault(pairs[0]);
@@ -54,6 +53,13 @@ public static class PolicyQuestion
                 : isOpen ? $"{name} allows all traffic"
                 : $"{Refusal(network, called, name)}{Unmatched(policy, called)}. To allow it, create {name} again with "
                     + $"--label '{EngineNames.AllowLabel}={string.Join(", ", Allowing())}'");
+        if (!Destinations.Allow(caller, called, wanted.Protocol, wanted.First))
+        {
+            string limits = string.Join(", ", caller.Record.Client!.Destinations.Select(Destinations.ToText));
+            string reason = $"client {answer.From} is limited to {limits}. To change that, remove it and add it again";
+            return answer with { Allowed = false, Reason = reason };
+        }
+
         if (policy.FollowsEgressLists(called))
         {
             string entry = $"{Ipv4.ToAddress(called.Address)} {place}";

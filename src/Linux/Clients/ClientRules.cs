@@ -50,6 +50,7 @@ internal static class ClientRules
                 iifname {{Tunnel}} oifname {{Tunnel}} drop
                 {{ByFamily(plan.Denied, address => address, address => $"{address}",
                     (ip, set) => $"iifname {Tunnel} {ip} daddr {set} drop\niifname != {Tunnel} {ip} saddr {set} drop")}}
+                {{string.Join('\n', plan.Clients.SelectMany(Limits))}}
             }
             chain sources {
                 type nat hook postrouting priority srcnat; policy accept;
@@ -57,6 +58,33 @@ internal static class ClientRules
             }
 
             """;
+    }
+
+    /// <summary>
+    /// A virtual IP has been translated by now. Every packet is checked, so a connection ends when its address passes
+    /// to another container.
+    /// </summary>
+    private static IEnumerable<string> Limits(PlannedClient client)
+    {
+        if (client.Record.Destinations.IsEmpty)
+        {
+            yield break;
+        }
+
+        string sent = $"iifname {Tunnel} meta mark {client.Record.Number}";
+        yield return $"{sent} ct direction reply accept";
+        yield return $"{sent} ct state related meta l4proto {{ icmp, ipv6-icmp }} accept";
+        foreach (IGrouping<PortRange?, ClientDestination> same in client.Destinations.GroupBy(one => one.Ports))
+        {
+            string ports = same.Key is { } range ? $"meta l4proto {range.Protocol} th dport {range.Numbers} " : "";
+            yield return ByFamily(
+                same,
+                one => one.Address,
+                one => $"{one.Address}",
+                (ip, set) => $"{sent} {ip} daddr {set} {ports}accept");
+        }
+
+        yield return $"{sent} drop";
     }
 
     private static IEnumerable<IPAddress> GatewaysOf(PlannedClient client) => client.Links

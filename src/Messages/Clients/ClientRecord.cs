@@ -5,9 +5,22 @@ namespace MeshNet.Messages;
 /// <param name="Expires">In whole seconds, by the wall clock of its host; null: never.</param>
 public sealed record ClientRecord(WireGuardKey Key, byte Number, DateTimeOffset? Expires)
 {
+    /// <summary>The only names and ports that it may reach; empty if it may reach its whole networks.</summary>
+    public ValueArray<AllowRule> Destinations { get; init; } = [];
+
+    /// <summary>Completes a record that was read, with the destinations that follow it.</summary>
+    internal ClientRecord LimitedTo(ImmutableArray<AllowRule> destinations) =>
+        destinations.IsEmpty ? this : this with { Key = Inverted(Key), Destinations = destinations };
+
+    /// <summary>
+    /// Version 0.6.0 skips the destinations. It reads a limited client's key inverted, so that after a downgrade the
+    /// device reaches nothing instead of everything.
+    /// </summary>
+    private static WireGuardKey Inverted(WireGuardKey key) => new([.. key.Bytes.ToArray().Select(one => (byte)~one)]);
+
     internal void Write(WireWriter writer)
     {
-        writer.Raw(Key.Bytes);
+        writer.Raw((Destinations.IsEmpty ? Key : Inverted(Key)).Bytes);
         writer.Byte(Number);
         writer.Varint((ulong)(Expires?.ToUnixTimeSeconds() ?? 0));
     }

@@ -15,10 +15,16 @@ public sealed record PlannedClient(ClientRecord Record, ValueArray<ClientLink> L
     /// <summary>The client's addresses in removed networks, unless something else has them now.</summary>
     public ValueArray<FormerAddress> Former { get; init; } = [];
 
+    /// <summary>What the record's <see cref="ClientRecord.Destinations"/> mean now.</summary>
+    public ValueArray<ClientDestination> Destinations { get; init; } = [];
+
     /// <summary>The addresses that the device may send from.</summary>
     public IEnumerable<IPAddress> Addresses =>
         Links.SelectMany(link => link.Addresses).Concat(Former.Select(former => former.Address));
 }
+
+/// <param name="Ports">Null for all traffic.</param>
+public sealed record ClientDestination(IPAddress Address, PortRange? Ports);
 
 /// <summary>A client's endpoint on one network.</summary>
 /// <param name="Index">Of the veth's end in the clients' namespace, so that configuring a veth that was made anew counts as a change and not as drift.</param>

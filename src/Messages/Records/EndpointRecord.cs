@@ -33,6 +33,9 @@ public sealed record EndpointRecord(
             (one, writer) => one.WriteIngress(writer, hasHosts: true)),
         new(one => one.Client is not null, (one, writer) => one.WriteClient(writer)),
         new(one => !one.FormerAddresses.IsEmpty, (one, writer) => FormerAddress.WriteAll(writer, one.FormerAddresses)),
+        new(
+            one => one.Client is { Destinations.IsEmpty: false },
+            (one, writer) => WriteAllow(writer, one.Client!.Destinations)),
     ];
 
     /// <summary>The ports that it serves; an earlier version does not write them.</summary>
@@ -88,11 +91,7 @@ public sealed record EndpointRecord(
         writer.Boolean(Allow is not null);
         if (Allow is { } allow)
         {
-            writer.Varint((ulong)allow.Length);
-            foreach (AllowRule rule in allow)
-            {
-                rule.Write(writer);
-            }
+            WriteAllow(writer, allow);
         }
 
         WriteIngress(writer, hasHosts: false);
@@ -121,12 +120,13 @@ public sealed record EndpointRecord(
             Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
             Sharers = reader.AtEnd ? [] : StackSharer.ReadAll(ref reader),
         };
-        return reader.AtEnd ? record : record with
+        record = reader.AtEnd ? record : record with
         {
             Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)),
             Client = reader.AtEnd ? null : ClientRecord.Read(ref reader),
             FormerAddresses = FormerAddress.ReadAll(ref reader),
         };
+        return reader.AtEnd ? record : record with { Client = record.Client!.LimitedTo(ReadAllow(ref reader)) };
     }
 
     /// <summary>Decodes only the name.</summary>
@@ -149,6 +149,15 @@ public sealed record EndpointRecord(
         reader.Bytes();
         reader.Varint();
         return reader;
+    }
+
+    private static void WriteAllow(WireWriter writer, ImmutableArray<AllowRule> rules)
+    {
+        writer.Varint((ulong)rules.Length);
+        foreach (AllowRule rule in rules)
+        {
+            rule.Write(writer);
+        }
     }
 
     private static ImmutableArray<AllowRule> ReadAllow(ref WireReader reader)

@@ -123,6 +123,7 @@ public sealed class ClientService(MeshContext context, EndpointService endpoints
         else
         {
             ClientRecord client = new(asked.Key, (byte)Enumerable.Range(1, ClientsMax).Except(own.Select(other => (int)other.Record.Client!.Number)).First(), asked.Expires);
+            client = client with { Destinations = asked.Destinations };
             foreach ((NetworkView network, (AddressAllocator allocator, uint address)) in networks.Zip(reserved))
             {
                 OwnEndpoint endpoint = endpoints.Make(new(new UInt128(context.Random.NextUInt64(), context.Random.NextUInt64())), network.Id, allocator, address, mac: null);

@@ -44,6 +44,9 @@ public sealed partial class NameTable
     /// <summary>A WireGuard client may send all its lookups here, so only names in <see cref="Domain"/> are ours, and all others are forwarded.</summary>
     public bool IsForClient { get; init; }
 
+    /// <summary>The only mesh names that a limited client resolves, in lower case; null for all.</summary>
+    public ImmutableArray<string>? OnlyNames { get; init; }
+
     /// <summary>Whether queries may be forwarded upstream: not for a sandbox with only internal networks (CVE-2024-29018).</summary>
     public bool AllowsOutside => IsForClient || _networks.Any(network => !network.Internal);
 
@@ -160,7 +163,7 @@ public sealed partial class NameTable
         foreach (NetworkNames network in _networks)
         {
             ours |= network.Holds(address);
-            if (!network.TryFindHolder(address, out string name))
+            if (OnlyNames is not null || !network.TryFindHolder(address, out string name))
             {
                 continue;
             }
@@ -172,9 +175,14 @@ public sealed partial class NameTable
         return ours ? NameAnswer.NoSuchName : NameAnswer.Unknown;
     }
 
+    private (NetworkNames Network, NameText Name)? Locate(NameText asked) =>
+        LocateAny(asked) is { } place && OnlyNames?.Contains(NetworkNames.Bare(place.Name).ToString()) != false
+            ? place
+            : null;
+
     /// <summary>The whole name in every network, then <c>name.network</c>, then the forms with <c>nearest</c>, a host or the domain.</summary>
     /// <returns>Null also for a name that Docker's resolver has to answer.</returns>
-    private (NetworkNames Network, NameText Name)? Locate(NameText asked)
+    private (NetworkNames Network, NameText Name)? LocateAny(NameText asked)
     {
         NameText name = Linked(asked);
         foreach (NetworkNames network in _networks)

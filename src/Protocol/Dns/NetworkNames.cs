@@ -62,6 +62,9 @@ public sealed class NetworkNames
     /// <param name="project">Only the containers of this Compose project count; null for all.</param>
     public ImmutableArray<uint> Find(NameText name, string? project = null) => Select(name, project).Addresses;
 
+    /// <summary>The endpoints that have the name, whatever their health.</summary>
+    public ImmutableArray<EndpointView> AllNamed(NameText name) => _index.Value[name].Endpoints;
+
     /// <summary>The name without <c>tasks.</c> or <c>nearest.</c> before it.</summary>
     public static NameText Bare(NameText name) => name.Span switch
     {

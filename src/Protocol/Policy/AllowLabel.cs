@@ -86,7 +86,7 @@ public static class AllowLabel
 
     private static string[] Words(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
-    private static bool StartsWithPort(string text) =>
+    internal static bool StartsWithPort(string text) =>
         Words(text) is [string first, ..] && PortRange.ParseLabel(first) is not null;
 
     /// <summary>As in an egress list, a comma goes on with a sender's ports and their protocol: "udp/53,123".</summary>

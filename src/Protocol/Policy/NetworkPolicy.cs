@@ -69,7 +69,12 @@ public sealed class NetworkPolicy
         : link with { AllowEntries = Of(endpoint) };
 
     /// <summary>Whether all traffic is allowed, which pings require.</summary>
-    public bool AllowsAll(EndpointView from, EndpointView to) => Of(to) is null || RuleFor(from, to, "", 0) is not null;
+    public bool AllowsAll(EndpointView from, EndpointView to) => Allows(from, to, "", 0);
+
+    /// <summary>Whether both the receiver's policy and a client's own limits let a connection pass.</summary>
+    public bool Allows(EndpointView from, EndpointView to, string protocol, ushort port) =>
+        Destinations.Allow(from, to, protocol, port)
+        && (Of(to) is null || RuleFor(from, to, protocol, port) is not null);
 
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>
     public AllowRule? RuleFor(EndpointView from, EndpointView to, string protocol, ushort port)

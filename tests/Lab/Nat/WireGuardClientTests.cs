@@ -32,6 +32,7 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
         await ReachesContainers(laptop);
         await IsIsolated(laptop, phone);
         await IsShown();
+        await SharesOneService();
         await RefusesBadInput();
         await OutlivesItsHost(laptop);
         await LosesAccess();
@@ -102,8 +103,36 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
         Assert.Matches("""meshnet_client_bytes_total\{client="laptop",direction="sent"\} \d{7}""", metrics);
     }
 
+    private async Task SharesOneService()
+    {
+        await Connect("friend", "--network=shop,secret,wide", "--to", "web tcp/80", "--to", "photos");
+        await Fetches("friend", "web.shop.meshnet.internal", "web1");
+        string web1 = await Nat[Other].AddressOf("web1", "shop");
+        string c2 = await Nat.AddressOf(Other);
+        _ = (await Nat[Other].In("web1", "httpd", "-p", "81", "-h", "/var/www")).Output;
+        await Fetches("laptop", $"{web1}:81", "web1");
+        CommandResult[] refused = await Task.WhenAll(
+            In("friend", "curl", "-sS", "-m", "1", $"http://{web1}:81"),
+            In("friend", "curl", "-sS", "-m", "1", $"http://{c2}"),
+            In("friend", "ping", "-c", "1", "-W", "1", c2));
+        Assert.DoesNotContain(refused, one => one.Ok);
+        Assert.Empty((await In("friend", "dig", "+short", $"c2.{Domain}", "web1.meshnet.internal", "-x", c2)).Output);
+        CommandResult explained = await Nat[Other].MeshNet("policy", "explain", "friend", "c2", "80");
+        Assert.Contains("limited to web tcp/80, photos", explained.Stdout + explained.Stderr, StringComparison.Ordinal);
+
+        await Nat.Serve(Other, "photos", "--network", "secret");
+        await Fetches("friend", "photos.meshnet.internal", "photos", "-4");
+        await Fetches("friend", "photos.meshnet.internal", "photos", "-6");
+        string photos = await Nat[Other].AddressOf("photos", "secret");
+        _ = (await Nat[Other].Docker("rename", "photos", "private")).Output;
+        await IsCutOff("friend", photos, s_revocation);
+        _ = (await Nat[Other].Docker("rm", "-f", "private")).Output;
+        _ = (await Nat[Gateway].MeshNet("client", "rm", "friend")).Output;
+    }
+
     private async Task RefusesBadInput()
     {
+        (await Add(Gateway, "tablet", "--network", "wide", "--to", "")).Complains("not a list of services");
         (await Add(Other, "Laptop", "--network", "other")).Complains("already exists, on host docker-node1");
         (await Add(Gateway, "c2", "--network", NatLab.Network)).Complains("already exists in network wide");
         (await Add(Gateway, "my laptop", "--network", NatLab.Network)).Complains("not a valid name");

@@ -41,7 +41,10 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 Sharers = [new(new string('d', 64), "app", EndpointHealth.Starting, [new("tcp", 81, 81)], default)],
                 Kind = EndpointKind.Replica,
                 FormerAddresses = [new(IPAddress.Parse("10.1.0.9"), IPAddress.Parse("10.1.0.1"))],
-                Client = new(new WireGuardKey(new byte[WireGuardKey.Length]), 7, DateTimeOffset.FromUnixTimeSeconds(2_000_000_000)),
+                Client = new(new(new byte[WireGuardKey.Length]), 7, DateTimeOffset.FromUnixTimeSeconds(2_000_000_000))
+                {
+                    Destinations = [new("photos", "tcp", 80)],
+                },
                 Labels = ContainerLabels.Of(ImmutableSortedDictionary<string, string>.Empty.Add("traefik.enable", "true").Add("caddy", "")),
             }.Encode(),
             bytes => EndpointRecord.Decode(bytes).Encode()),
