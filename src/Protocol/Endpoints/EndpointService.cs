@@ -52,7 +52,8 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
                 ? addresses.DescribeUse(binding.Network, address)
                 : $"the reservation of address {Ipv4.ToText(address)} on this host has expired: try again", RefusalCode.AddressUnavailable);
         }
-        else if ((Ipv6Refusal(binding.Network, address, asked.Ipv6) ?? EndpointMacs.Refusal(context, binding.Network, asked.Mac)) is { } refusal)
+        else if ((Ipv6Refusal(binding.Network, address, asked.Ipv6)
+            ?? EndpointMacs.Refusal(context, binding.Network, asked.Mac, mayBeCopy: true)) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal, RefusalCode.AddressUnavailable);
         }
