@@ -9,7 +9,11 @@ public sealed record MeshUsage(
     string Host,
     ImmutableArray<HostSubnetRow> Subnets,
     ImmutableArray<NetworkUsage> Networks,
-    ImmutableArray<string> Unreachable);
+    ImmutableArray<string> Unreachable)
+{
+    /// <summary>The names of the mesh's hosts.</summary>
+    public ImmutableArray<string> Hosts { get; init => field = value.IsDefault ? [] : value; } = [];
+}
 
 /// <summary>A subnet that a host uses outside the mesh.</summary>
 /// <param name="Holder">What uses it, such as "interface wg0".</param>
@@ -61,7 +65,7 @@ public sealed record ConversionPlan(string Network, string Action, string Summar
     /// <summary>The lines to add to the Compose file that defines the network.</summary>
     public ImmutableArray<string> ComposeLines { get; init; } = [];
 
-    /// <summary>The commands that carry out the plan, in order.</summary>
+    /// <summary>The commands that carry out the plan, in order. A step for a person begins with "#".</summary>
     public ImmutableArray<string> Commands { get; init; } = [];
 }
 
@@ -76,3 +80,28 @@ public sealed record PlannedContainer(
 
 /// <param name="Code">Names the kind of finding, for programs.</param>
 public sealed record PlanFinding(string Code, string Message);
+
+/// <summary>Which of this host's bridges to convert to a mesh network.</summary>
+/// <param name="Undo">Makes the mesh network a bridge again instead.</param>
+/// <param name="Subnet">The new network's IPv4 subnet; empty: the plan chooses.</param>
+/// <param name="Options">The new network's driver options, which override the plan's.</param>
+/// <param name="External">Compose has created the bridge, but all files now declare it external.</param>
+public sealed record ConversionRequest(
+    string Network,
+    bool Undo = false,
+    string Subnet = "",
+    ImmutableSortedDictionary<string, string>? Options = null,
+    bool External = false);
+
+/// <summary>How far the daemon has come with a conversion, or with its undoing.</summary>
+/// <param name="Id">Differs for each attempt.</param>
+/// <param name="Steps">A line for each step that has begun.</param>
+/// <param name="Error">Once it is done: why it has failed, and in which state the network is. Empty on success.</param>
+/// <param name="Reason">The code of the refusal that it failed at, if there was one.</param>
+public sealed record ConversionProgress(
+    string Id,
+    string Network,
+    ImmutableArray<string> Steps,
+    bool IsDone = false,
+    string Error = "",
+    string Reason = "");

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Actor;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli;
@@ -28,6 +29,9 @@ public sealed record Feature(Func<HostResources, FeatureActor>? Open, params Imm
 {
     /// <summary>Adds the feature's commands to <c>meshnet</c>.</summary>
     public Action<RootCommand, CliContext>? Commands { get; init; }
+
+    /// <summary>Runs while the daemon serves its API, in or out of a mesh, and ends by being cancelled.</summary>
+    public Func<IMeshControl, ActorSystem, CancellationToken, Task>? Run { get; init; }
 
     public DoctorCheck? Doctor { get; init; }
 

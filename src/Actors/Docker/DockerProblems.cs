@@ -27,7 +27,7 @@ public static class DockerProblems
             + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. If you have "
             + "undone that here, undo it on the other hosts too. Otherwise remove the local network with "
             + "'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
-        Remedy.Fix("docker network rm {id}"))
+        Remedy.Inspect("meshnet import --from bridge {word}"))
     {
         MessageHasAdvice = true,
         Help = "A local Docker network has the same name as a network of the mesh. Import the bridge, or "

@@ -69,6 +69,13 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     /// <inheritdoc cref="IEngineGateway.ListPoolsAsync"/>
     public ImmutableArray<AddressPool> AddressPools { get; init; } = [];
 
+    /// <summary>Where Docker takes the IPv4 subnets of new bridges from, with its defaults.</summary>
+    public ImmutableArray<Block> BridgePools => AddressPools.IsEmpty
+        ? [Block.Of(IPNetwork.Parse("172.16.0.0/12")), Block.Of(IPNetwork.Parse("192.168.0.0/16"))]
+        : [.. AddressPools.Select(pool => pool.Base)];
+
+    public string Id { get; init; } = "";
+
     /// <inheritdoc cref="IEngineGateway.ReadDefaultBinding"/>
     public IPAddress? DefaultBinding { get; init; }
 

@@ -10,6 +10,9 @@ public sealed record EngineSubnets(ImmutableArray<TakenSubnet> Taken, ImmutableA
     /// <summary>IPv6 subnets. MeshNet allocates no IPv6 addresses for other drivers' networks.</summary>
     public ImmutableArray<TakenIpv6Subnet> Ipv6 { get; init; } = [];
 
+    /// <inheritdoc cref="EngineDescription.BridgePools"/>
+    public ImmutableArray<Block> Pools { get; init; } = [];
+
     public static EngineSubnets Of(IEnumerable<EngineNetwork> networks)
     {
         EngineNetwork[] others = [.. networks.Where(network => network.Driver != EngineNames.Driver)];

@@ -135,7 +135,10 @@ public static class ManagementRoutes
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
         Post(routes, "/meshnet/detach", control.DetachLabelledAsync)
             .Describe("Detaches this host's labelled containers until the daemon restarts, so that the host can leave");
-        Post(routes, "/meshnet/leave", control.LeaveAsync).Describe("Takes this host out of its mesh");
+
+        // A leave cannot be undone, so it goes on if its client's terminal is lost.
+        Post(routes, "/meshnet/leave", _ => control.LeaveAsync(CancellationToken.None))
+            .Describe("Takes this host out of its mesh");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");

@@ -64,6 +64,10 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
             };
         });
 
+    /// <summary>With the settings that the actors' records leave out, because they may be secrets.</summary>
+    internal Task<ContainerInspectResponse?> InspectWholeAsync(string id, CancellationToken cancellationToken) =>
+        Find(async () => NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)));
+
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StartContainerAsync(Segment(id), null, cancellationToken));
 

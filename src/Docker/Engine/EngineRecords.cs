@@ -20,6 +20,7 @@ internal static class EngineRecords
 
     public static EngineDescription From(SystemInfoResponse info) => new(info.ServerVersion ?? "", info.DockerRootDir ?? "")
     {
+        Id = info.ID ?? "",
         Runtimes = Sorted(info.Runtimes?.ToDictionary(runtime => runtime.Key, runtime => runtime.Value?.Path ?? "")),
         AddressPools =
         [
@@ -312,7 +313,7 @@ internal static class EngineRecords
         _ => "",
     };
 
-    private static IEnumerable<EnginePort> Ports(IDictionary<string, IList<PortBinding>>? bindings) =>
+    public static IEnumerable<EnginePort> Ports(IDictionary<string, IList<PortBinding>>? bindings) =>
         from port in (bindings ?? ImmutableDictionary<string, IList<PortBinding>>.Empty).OrderBy(entry => entry.Key, StringComparer.Ordinal)
         from binding in Present(port.Value)
         select new EnginePort(port.Key, binding.HostIP ?? "", binding.HostPort ?? "");

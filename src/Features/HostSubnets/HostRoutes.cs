@@ -8,8 +8,19 @@ using MeshNet.Linux.RtNetlink;
 namespace MeshNet.Features.HostSubnets;
 
 /// <summary>Lists the routes of all routing tables over netlink, because VPNs often use a table of their own.</summary>
-public sealed class HostRoutes : IHostRoutes
+public sealed class HostRoutes : IHostRoutes, ISubnetReserver
 {
+    public KernelResult Reserve(IEnumerable<Block> subnets)
+    {
+        KernelResult result = new();
+        result.Try(KernelObject.Entry, "placeholder routes", () =>
+        {
+            using RoutingNetlink netlink = RoutingNetlink.Open();
+            netlink.Placeholders.Ensure([.. subnets.Select(subnet => subnet.ToNetwork())], result);
+        });
+        return result;
+    }
+
     public Task<HostSubnetsRecord> ListAsync() => Task.Run(List);
 
     public async Task WatchAsync(Action changed, CancellationToken cancellation)

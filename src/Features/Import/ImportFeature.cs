@@ -1,22 +1,14 @@
-using MeshNet.Actors.Import;
-using MeshNet.Actors.MeshNode;
-using MeshNet.Docker.Import.Bridges;
-
 namespace MeshNet.Features.Import;
 
-/// <summary>The daemon's part of <c>meshnet import --from bridge</c>, which does its work in its own process.</summary>
+/// <summary>The daemon's part of <c>meshnet import --from bridge</c>, which must not depend on a terminal.</summary>
 public static class ImportFeature
 {
     public static readonly Feature Conversions = new(
-        Open, new ProblemFeature("Import", [ImportProblems.Unfinished, ImportProblems.Unreadable]))
+        null,
+        new ProblemFeature("Import", [ImportProblems.Unfinished, ImportProblems.Failed, ImportProblems.Unreadable]))
     {
-        Question = new("the import records", parts => parts.Of<ImportsActor>(), new CheckImports()),
-        Routes = control => new UsageRoute(control),
+        Service = mesh => new Imports(mesh.Settings),
+        Routes = control => new ImportRoutes(control),
+        Run = (control, system, stop) => control.Service<Imports>().RunAsync(system, stop),
     };
-
-    private static FeatureActor Open(HostResources host)
-    {
-        ImportRecords records = new(new ConversionStore(host.Settings.StateDirectory));
-        return FeatureActor.Of("imports", (_, _) => new ImportsActor(records));
-    }
 }

@@ -2,15 +2,19 @@ namespace MeshNet.Features.Import;
 
 public static class ImportProblems
 {
-    public static readonly ProblemType<(string network, string goal, string step, string command)> Unfinished = new(
+    public static readonly ProblemType<(string network, string reason)> Unfinished = new(
         "import-unfinished",
         Severity.Critical,
-        "the conversion of network {network} to {goal} was interrupted while {step}, so its containers may be stopped "
-            + "or disconnected",
-        Remedy.Steps("run '{command}'"))
+        "the containers of network {network} may be stopped or disconnected: {reason}",
+        Remedy.Steps("correct that, and the daemon goes on by itself"))
     {
-        Help = "`meshnet import --from bridge` was killed, or the host lost power. Repeat the command to "
-            + "finish, or add `--undo` to get the bridge back.",
+        Help = "The daemon is restoring a bridge after an import or `--undo`, and Docker is down or refuses a step.",
+    };
+
+    public static readonly ProblemType<(string network, string reason)> Failed = new(
+        "import-failed", Severity.Notice, "the import of network {network} has failed: {reason}", Remedy.None)
+    {
+        Help = "This is what `meshnet import --from bridge` has printed, in case its terminal was lost.",
     };
 
     public static readonly ProblemType<string> Unreadable = new(

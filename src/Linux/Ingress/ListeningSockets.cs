@@ -27,6 +27,21 @@ public static class ListeningSockets
     public static ImmutableArray<IPEndPoint> Of(NetworkNamespace inside, string protocol) =>
         inside.Run(() => (protocol == "tcp" ? TcpListeners.TryList() : null) ?? ReadProc(protocol));
 
+    /// <summary>The servers that a process's namespace has opened TCP connections to, or had a moment ago.</summary>
+    /// <exception cref="IOException">The process has ended meanwhile.</exception>
+    public static IPEndPoint[] CalledBy(int processId)
+    {
+        string[] files = [$"/proc/{processId}/net/tcp", $"/proc/{processId}/net/tcp6"];
+        string[][] rows =
+        [
+            .. files.Where(File.Exists).SelectMany(File.ReadLines)
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(row => row.Length > 3),
+        ];
+        HashSet<int?> served = [.. rows.Where(row => row[3] == Listening).Select(row => EndPointOf(row[1])?.Port)];
+        IEnumerable<string[]> outbound = rows.Where(row => !served.Contains(EndPointOf(row[1])?.Port));
+        return [.. outbound.Select(row => EndPointOf(row[2])).OfType<IPEndPoint>().Distinct()];
+    }
+
     /// <summary>Says why clients cannot reach any of some ports, and where the container listens instead.</summary>
     /// <param name="sockets">The container's sockets of the ports' protocol.</param>
     /// <param name="addresses">The addresses that clients connect to.</param>

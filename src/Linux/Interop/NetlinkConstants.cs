@@ -266,6 +266,7 @@ internal static class RouteConstants
     public const byte RTN_BLACKHOLE = 6;
     public const byte RTN_UNREACHABLE = 7;
     public const byte RTN_PROHIBIT = 8;
+    public const byte RTN_THROW = 9;
     public const byte RT_SCOPE_UNIVERSE = 0;
     public const byte RT_SCOPE_LINK = 253;
     public const byte RT_SCOPE_HOST = 254;

@@ -20,6 +20,7 @@ public sealed class RoutingNetlink : IDisposable
         Links = new LinkOperations(socket);
         Addresses = new AddressOperations(socket);
         Routes = new RouteOperations(socket);
+        Placeholders = new PlaceholderRoutes(socket);
         Rules = new RuleOperations(socket);
         Neighbours = new NeighbourOperations(socket);
         Fdb = new FdbOperations(socket);
@@ -33,6 +34,8 @@ public sealed class RoutingNetlink : IDisposable
     public AddressOperations Addresses { get; }
 
     public RouteOperations Routes { get; }
+
+    public PlaceholderRoutes Placeholders { get; }
 
     public NeighbourOperations Neighbours { get; }
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Docker.DotNet;
-using MeshNet.Actors.Docker;
 using MeshNet.Cli;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
@@ -10,105 +9,128 @@ using MeshNet.Hosting.Configuration;
 
 namespace MeshNet.Node.Commands;
 
-/// <summary><c>meshnet import --from bridge</c>: prints the plan for bridges, and carries out that of one.</summary>
-/// <param name="Network">Null for all bridges.</param>
-internal sealed record BridgeImport(string? Network, ConversionChoices Choices, bool IsUndo, bool Applies)
+/// <summary>
+/// <c>meshnet import --from bridge</c>: prints the plans for bridges, or has the daemon carry out one and follows it.
+/// </summary>
+internal sealed class BridgeImport(
+    CliContext context, ParseResult parsed, MeshNetSettings settings, DaemonClient daemon)
 {
-    /// <summary>In pauses. The daemon takes the lock for a moment to see whether it is free.</summary>
-    private const int LockAttempts = 10;
+    private const string Route = "/meshnet/imports";
 
-    public async Task RunAsync(
-        CliContext context, ParseResult parsed, MeshNetSettings settings, CancellationToken cancellation)
+    /// <summary>Long enough for a restart or an upgrade of the daemon.</summary>
+    private const int SilenceSecondsMax = 60;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly ConversionStore _store = new(settings.StateDirectory);
+
+    private TextWriter Progress => TerminalWriter.Unwrapped(
+        parsed.GetValue(context.Json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output);
+
+    /// <param name="request">Without a network for all bridges.</param>
+    public async Task<Conversion[]> ShowAsync(ConversionRequest request, bool applies, CancellationToken cancellation)
     {
         using DockerClient docker = EngineClient.Open(settings.DockerSocket, DockerConversionHost.Limits);
-        using DaemonClient daemon = context.Connect(parsed);
         DockerConversionHost host = new(new(docker, TimeProvider.System), daemon);
-        ConversionStore store = new(settings.StateDirectory);
-        using IDisposable? held = Applies ? await LockAsync(store, host, cancellation) : null;
-        try
-        {
-            await RunAsync(context, parsed, host, store, cancellation);
-        }
-        catch (CliException failure) when (failure.Reason == Converter.NameTaken && !parsed.GetValue(context.Json))
-        {
-            // The same command on another host was faster. Nothing has changed here, and the next plan is to join.
-            await RunAsync(context, parsed, host, store, cancellation);
-        }
-    }
-
-    private async Task RunAsync(
-        CliContext context, ParseResult parsed, DockerConversionHost host, ConversionStore store,
-        CancellationToken cancellation)
-    {
-        InvocationConfiguration streams = parsed.InvocationConfiguration;
-        TextWriter progress = parsed.GetValue(context.Json) ? streams.Error : streams.Output;
-        Conversion[] conversions = await PlanAsync(host, store, cancellation);
+        BridgePlanner planner = await BridgePlanner.ReadAsync(host, _store, cancellation);
+        IEnumerable<string> names = request.Network.Length == 0 ? planner.Bridges : [request.Network];
+        Conversion[] conversions = [.. names.Select(name => planner.Plan(request with { Network = name }))];
         ConversionPlan[] plans = [.. conversions.Select(conversion => conversion.Plan)];
         context.Show(parsed, plans, ModelJson.Default.ConversionPlanArray, output =>
-            ConversionPlanText.Print(output, plans, Applies));
-        if (!Applies)
+            ConversionPlanText.Print(output, plans, applies));
+        return conversions;
+    }
+
+    public async Task ApplyAsync(ConversionRequest request, CancellationToken cancellation)
+    {
+        // Whoever has lost the terminal repeats the command.
+        if (IsUnfinished(request.Network)
+            && await FollowAsync(request.Network, cancellation) is { Error: [_, ..] } last)
         {
-            return;
+            Progress.WriteLine(last.Error);
         }
 
-        if (plans[0].Action == "edit-compose-file")
+        ConversionProgress? outcome = await TryAsync(request, cancellation);
+        if (outcome is { Reason: Converter.NameTaken } && !parsed.GetValue(context.Json))
         {
-            throw new CliException($"nothing was changed, because a Compose file defines {Network}: follow the plan");
+            // The same command on another host was faster. Nothing has changed here, and the next plan is to join.
+            outcome = await TryAsync(request, cancellation);
         }
 
-        if (plans[0].Blockers is [var first, ..])
+        if (outcome is { Error.Length: > 0 })
         {
-            throw new CliException($"nothing was changed, because {Network} is blocked: {first.Message}");
-        }
-
-        if (conversions[0].Record is not null)
-        {
-            await new Converter(host, store, TerminalWriter.Unwrapped(progress).WriteLine)
-                .RunAsync(conversions[0], cancellation);
+            throw new CliException(outcome.Error);
         }
     }
 
-    private static async Task<IDisposable> LockAsync(
-        ConversionStore store, DockerConversionHost host, CancellationToken cancellation)
+    /// <returns>Null if there is nothing to do.</returns>
+    private async Task<ConversionProgress?> TryAsync(ConversionRequest request, CancellationToken cancellation)
     {
-        for (int attempt = 0; attempt < LockAttempts; attempt++)
+        Conversion conversion = (await ShowAsync(request, applies: true, cancellation))[0];
+        if (conversion.Refusal is { } refusal)
         {
-            if (store.TryLock() is { } held)
+            throw new CliException(refusal);
+        }
+
+        if (conversion.Record is null)
+        {
+            return null;
+        }
+
+        await daemon.PostAsync(Route, request, RequestJson.Default.ConversionRequest, cancellation);
+        Progress.WriteLine("the daemon carries this out, and goes on if this command is interrupted");
+        return await FollowAsync(request.Network, cancellation) ?? throw new CliException(
+            "the daemon has restarted, and does not know the outcome: repeat this command");
+    }
+
+    /// <returns>Null if the daemon has no attempt for the network, and is not about to make one.</returns>
+    private async Task<ConversionProgress?> FollowAsync(string network, CancellationToken cancellation)
+    {
+        ConversionProgress? shown = null;
+        for (TimeSpan silence = TimeSpan.Zero; silence.TotalSeconds < SilenceSecondsMax; silence += s_pause)
+        {
+            ConversionProgress[]? attempts = await ListAsync(cancellation);
+            if (attempts?.LastOrDefault(one => one.Network == network) is { } attempt)
             {
-                return held;
+                foreach (string step in attempt.Steps.Skip(shown?.Id == attempt.Id ? shown.Steps.Length : 0))
+                {
+                    Progress.WriteLine(step);
+                }
+
+                if (attempt.IsDone)
+                {
+                    return attempt;
+                }
+
+                shown = attempt;
+                silence = TimeSpan.Zero;
+            }
+            else if (attempts is not null && !IsUnfinished(network))
+            {
+                return null;
             }
 
-            await host.PauseAsync(cancellation);
+            await Task.Delay(s_pause, cancellation);
         }
 
-        throw new CliException("another 'meshnet import --apply' is running on this host: wait until it has ended");
+        throw new CliException(
+            $"the daemon has not worked on {network} for {SilenceSecondsMax} s, and its containers may be down: start "
+                + "it with 'systemctl start meshnet', and it restores the bridge");
     }
 
-    private async Task<Conversion[]> PlanAsync(
-        DockerConversionHost host, ConversionStore store, CancellationToken cancellation)
+    /// <returns>Null while the daemon is away.</returns>
+    private async Task<ConversionProgress[]?> ListAsync(CancellationToken cancellation)
     {
-        HostSurvey survey;
         try
         {
-            survey = await host.SurveyAsync(cancellation);
+            return await daemon.GetAsync(Route, ModelJson.Default.ConversionProgressArray, cancellation);
         }
-        catch (EngineException failure)
+        catch (CliException away) when (away.IsTransient)
         {
-            throw new CliException($"Docker: {failure.Message}");
+            return null;
         }
-
-        BridgePlanner planner;
-        try
-        {
-            planner = new(survey, await host.ReadMeshAsync(cancellation), store.ReadAll());
-        }
-        catch (CliException failure)
-        {
-            // The plan is also for those who have not set up a mesh yet.
-            planner = new(survey, mesh: null, store.ReadAll(), failure.Message);
-        }
-
-        IEnumerable<string> names = Network is null ? planner.Bridges : [Network];
-        return [.. names.Select(name => IsUndo ? planner.Undo(name) : planner.Convert(name, Choices))];
     }
+
+    private bool IsUnfinished(string network) =>
+        _store.ReadAll().Any(record => record.IsUnfinished && record.Bridge.Name == network);
 }

@@ -18,7 +18,7 @@ internal static class ConversionPlanText
             {
                 PrintVerbatim(
                     output, "Lines to add to the file, beside those that the network has:", plan.ComposeLines);
-                PrintVerbatim(output, "Commands:", plan.Commands);
+                PrintVerbatim(output, "Steps:", plan.Commands);
             }
             else if (!applies && plan.Blockers.IsEmpty && !plan.Commands.IsEmpty)
             {

@@ -4,6 +4,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Cli;
 using MeshNet.Cli.Networks;
 using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Import;
 using MeshNet.Docker.Import.Bridges;
@@ -55,6 +56,11 @@ public sealed class ImportCommand
         Description = "For a bridge: make the network a bridge again on this host",
     };
 
+    private readonly Option<bool> _external = new("--external")
+    {
+        Description = "For a bridge that Compose has created: convert it, because all files declare it external by now",
+    };
+
     private readonly Option<bool> _disconnect = new("--disconnect")
     {
         Description =
@@ -72,7 +78,7 @@ public sealed class ImportCommand
         _command =
             new("import", "Move containers from a bridge, or a Swarm or key-value store overlay, to a mesh network")
         {
-            _network, _from, _name, _subnet, _options, _apply, _undo, _disconnect, context.Json,
+            _network, _from, _name, _subnet, _options, _apply, _undo, _external, _disconnect, context.Json,
         };
         _settings = SettingsOptions.AddTo(_command);
         _command.SetAction(CliContext.Run((parsed, cancellation) =>
@@ -94,36 +100,37 @@ public sealed class ImportCommand
     private static string? FirstGiven(ParseResult parsed, params Option[] options) =>
         options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false })?.Name;
 
-    private Task FromBridgeAsync(ParseResult parsed, CancellationToken cancellation)
+    private async Task FromBridgeAsync(ParseResult parsed, CancellationToken cancellation)
     {
         Refuse(parsed, "is not for a bridge, whose name passes to the mesh network at once", _name, _disconnect);
-        string? network = parsed.GetValue(_network);
-        if (network is null && FirstGiven(parsed, _apply, _undo, _subnet) is { } flag)
+        string network = parsed.GetValue(_network) ?? "";
+        if (network.Length == 0 && FirstGiven(parsed, _apply, _undo, _subnet, _external) is { } flag)
         {
             throw new CliException($"{flag} needs a network's name: 'meshnet import --from bridge' lists the bridges");
         }
 
         if (parsed.GetValue(_undo))
         {
-            Refuse(parsed, "does nothing with --undo", _subnet, _options);
+            Refuse(parsed, "does nothing with --undo", _subnet, _options, _external);
         }
 
-        string subnet = AddressText.Subnet(parsed.GetValue(_subnet)!);
-        if (subnet.Length > 0 && !(Block.TryParse(subnet, out Block block) && block.Start != 0))
-        {
-            throw new CliException(
-                $"--subnet '{Printable.Shorten(subnet)}' is not an IPv4 subnet: write it like "
-                    + $"10.50.0.0/24{AddressText.Hint(subnet)}");
-        }
-
-        ConversionChoices choices = new(subnet, NetworkCommands.Pairs(parsed.GetValue(_options)));
-        BridgeImport import = new(network, choices, parsed.GetValue(_undo), parsed.GetValue(_apply));
-        return import.RunAsync(_context, parsed, _settings.Load(parsed), cancellation);
+        ConversionRequest request = new(
+            network,
+            parsed.GetValue(_undo),
+            parsed.GetValue(_subnet)!,
+            NetworkCommands.Pairs(parsed.GetValue(_options)),
+            parsed.GetValue(_external));
+        request = request with { Subnet = ConversionChoices.Of(request).Subnet };
+        using DaemonClient daemon = _context.Connect(parsed);
+        BridgeImport import = new(_context, parsed, _settings.Load(parsed), daemon);
+        await (parsed.GetValue(_apply)
+            ? import.ApplyAsync(request, cancellation)
+            : import.ShowAsync(request, applies: false, cancellation));
     }
 
     private async Task FromOverlayAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        Refuse(parsed, "is only for --from bridge", _options, _undo, _context.Json);
+        Refuse(parsed, "is only for --from bridge", _options, _undo, _external, _context.Json);
         ImportSource source = ImportSource.All.Single(known => known.Word == parsed.GetValue(_from));
         string old = parsed.GetValue(_network)
             ?? throw new CliException($"name the old network, as in 'meshnet import --from {source.Word} demo'");
@@ -131,9 +138,9 @@ public sealed class ImportCommand
         ImportRequest request = new(source, old, name, parsed.GetValue(_subnet)!, parsed.GetValue(_disconnect));
         using DockerClient docker = EngineClient.Open(_settings.Load(parsed).DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
-        await RunAsync(
-            engine, request, parsed.GetValue(_apply),
-            TerminalWriter.Unwrapped(parsed.InvocationConfiguration.Output), cancellation).ConfigureAwait(false);
+        using HangUpProofWriter output = new(parsed.InvocationConfiguration.Output);
+        await RunAsync(engine, request, parsed.GetValue(_apply), TerminalWriter.Unwrapped(output), cancellation)
+            .ConfigureAwait(false);
     }
 
     private static async Task RunAsync(EngineAdapter engine, ImportRequest request, bool apply, TextWriter output, CancellationToken cancellation)

@@ -21,12 +21,16 @@ public static class ResetCommand
         Option<bool> leave = new("--leave") { Description = "As --force, but first disconnect the containers and leave the mesh if that is possible" };
         Command command = new("reset", "Remove everything that MeshNet made on this host, including its state and identity, and nothing else") { force, leave };
         SettingsOptions settings = SettingsOptions.AddTo(command);
-        command.SetAction(CliContext.Run((parsed, cancellation) => RunAsync(
-            settings.Load(parsed),
-            parsed.GetValue(force) || parsed.GetValue(leave),
-            parsed.GetValue(leave) ? settings.Arguments(parsed) : null,
-            parsed.InvocationConfiguration.Output,
-            cancellation)));
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using HangUpProofWriter output = new(parsed.InvocationConfiguration.Output);
+            await RunAsync(
+                settings.Load(parsed),
+                parsed.GetValue(force) || parsed.GetValue(leave),
+                parsed.GetValue(leave) ? settings.Arguments(parsed) : null,
+                output.Filtered,
+                cancellation).ConfigureAwait(false);
+        }));
         return command;
     }
 

@@ -163,12 +163,24 @@ public static class DaemonHost
                     await port.OpenAsync(() => management.ServeAsync(settings.Management, daemon)).ConfigureAwait(false);
                     log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
                     manager.NotifyReady();
-                    await signals.UntilStopAsync(stop).ConfigureAwait(false);
+                    await RunFeaturesAsync(daemon, system, signals.UntilStopAsync(stop)).ConfigureAwait(false);
                     adapters.PrepareToStop();
                     await daemon.EndChangesAsync().ConfigureAwait(false);
                 }
             }
         }
+    }
+
+    /// <summary>A feature that fails ends the daemon, which its service manager starts again.</summary>
+    private static async Task RunFeaturesAsync(NodeDaemon daemon, ActorSystem system, Task stopping)
+    {
+        using CancellationTokenSource stop = new();
+        CancellationToken token = stop.Token;
+        Task running = Task.WhenAll(FeatureList.All.Where(feature => feature.Run is not null)
+            .Select(feature => Task.Run(() => feature.Run!(daemon, system, token), token)));
+        await await Task.WhenAny(stopping, running).ConfigureAwait(false);
+        await stop.CancelAsync().ConfigureAwait(false);
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static PluginOptions PluginBehaviour(GatewayBridgeSettings egress)

@@ -32,6 +32,7 @@ public static class FeatureList
         DockerFeature.Containers,
         DnsFeature.Names,
         HostSubnetsFeature.Routes,
+        HostSubnetsFeature.Reserved,
         EdgesFeature.Tunnels,
         EgressFeature.Lists,
         IngressFeature.Crashes,

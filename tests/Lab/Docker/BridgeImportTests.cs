@@ -45,10 +45,10 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
 
     /// <summary>How the progress line of each step begins.</summary>
     private static readonly string[] s_steps =
-        ["creating mesh", "stopping", "disconnecting", "removing bridge", "waiting", "connecting", "starting"];
+        ["creating mesh", "stopping", "disconnecting", "waiting", "starting", "comparing"];
 
     private static readonly string[] s_undoSteps =
-        ["stopping", "disconnecting", "removing mesh", "creating bridge", "connecting", "starting"];
+        ["stopping", "disconnecting", "removing mesh", "creating bridge", "starting", "comparing"];
 
     [Fact]
     public Task After_one_command_on_each_host_an_unchanged_proxy_serves_the_projects_of_both() => Cleanly(async () =>
@@ -71,6 +71,45 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         _ = (await Compose(Node2, Sites(2)[0], "down")).Output;
         _ = (await Compose(Node2, Sites(2)[0], "up -d")).Output;
         await Serves(Sites(2));
+    });
+
+    [Fact]
+    public Task A_killed_command_does_not_stop_an_import_that_keeps_order_gateway_and_updates() => Cleanly(async () =>
+    {
+        // The app ends at once unless the database is ready, which takes that two seconds after each start.
+        await Sh(Node1, """
+            docker network create --subnet 172.18.0.0/16 proxy
+            run='docker run -d --network proxy --stop-signal KILL -l com.docker.compose.project=shop'
+            $run --name db -l com.docker.compose.service=db --health-cmd 'curl -sf localhost/passwd' \
+              --health-interval 300ms --health-retries 100 lab sh -c 'sleep 2; exec httpd -f -h /etc'
+            until docker exec db curl -sf localhost/passwd; do sleep 0.2; done
+            $run --name app -l com.docker.compose.depends_on=db:service_healthy:false -p 8072:80 \
+              -e SERVER=172.18.0.1:8073 lab sh -c 'curl -sf db/passwd && exec httpd -f -h /etc'
+            docker run -d --name local --network host --stop-signal KILL lab httpd -f -p 8073 -h /etc
+            """);
+
+        await Interrupt("stopping");
+        Assert.Contains("it is a mesh network already", (await Apply(Node1)).Output, StringComparison.Ordinal);
+        _ = (await Node1.In("app", "curl", "-sfm2", "172.18.0.1:8073/passwd")).Output;
+        _ = (await Node2.Exec("curl", "-sfm2", $"{Node1.Address}:8072/passwd")).Output;
+
+        await Eventually.Prints(
+            "the subnet is reserved", () => Node2.Exec("ip", "route"), all => all.Contains("172.18.0.0/16"));
+        await Sh(Node2, "ip route get 172.18.0.9; docker network create newer");
+        Assert.DoesNotContain("172.18.", (await Node2.Docker("network", "inspect", "newer")).Output);
+
+        // An updater copies the settings, and starts the successor first.
+        await Sh(Node1, """
+            body=$(docker inspect db | jq '.[0] | .Config
+              + {Image: "busybox", HostConfig, NetworkingConfig: {EndpointsConfig: .NetworkSettings.Networks}}')
+            docker rename db old
+            curl -fsS --unix-socket /run/docker.sock -H 'Content-Type: application/json' -d "$body" \
+              'http://docker/containers/create?name=db'
+            docker start db
+            docker rm -f old
+            """);
+        await Eventually.Prints(
+            "the successor answers", () => Node1.In("app", "curl", "-sfm1", "db/passwd"), text => text.Length > 0);
     });
 
     [LongFact]
@@ -115,7 +154,7 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
             docker network create {flag} --ipv6 --subnet 172.18.0.0/24 --subnet fd00:71::/64 proxy
             docker run -d --name web --network proxy --network-alias www --ip 172.18.0.9 --ip6 fd00:71::9 -p 8071:80 \
               --stop-signal KILL lab sh -c 'echo www >/tmp/index.html; exec httpd -f -h /tmp'
-            docker run -d --name job --rm --network proxy lab sleep 100000
+            docker run -d --name job --rm --network proxy --ip 172.18.0.3 --ip6 fd00:71::3 lab sleep 100000
             docker create --name later --network proxy --network-alias soon --ip 172.18.0.20 lab sleep 100000
             """);
         const string Format =
@@ -156,7 +195,7 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
             rmdir /tmp/data
             """);
         (await Apply(Node1))
-            .Complains("starting container fragile failed", "The bridge is restored, but container fragile");
+            .Complains("starting container fragile failed", "The bridge is back, but container fragile does not start");
         Assert.Empty(await Node1.Networks());
         await Reaches(Node1, Sites(1)[0]);
     });
@@ -164,15 +203,29 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
     [LongTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task The_command_finishes_after_a_kill_or_a_power_cut_at_each_step(bool cutsPower) => Cleanly(async () =>
+    public Task The_bridge_returns_by_itself_after_a_killed_daemon_or_a_power_cut(bool cutsPower) => Cleanly(async () =>
     {
         await SetUp(Node1, 2);
-        for (int step = 0; step < s_steps.Length; step++)
+        for (int step = cutsPower ? 1 : 0; step < s_steps.Length; step += 2)
         {
-            await Interrupt(s_steps[step], cutsPower);
-            Assert.Contains("proxy", await Node1.Networks());
-            await Interrupt(s_undoSteps[step % s_undoSteps.Length], cutsPower: false, "--undo");
-            Assert.Empty(await Node1.Networks());
+            await Interrupt(s_steps[step]);
+            await Recovers();
+            Assert.Contains("was interrupted while", await Node1.Status(), StringComparison.Ordinal);
+            _ = (await Apply(Node1)).Output;
+            await Interrupt(s_undoSteps[step], "--undo");
+            await Recovers();
+        }
+
+        async Task Recovers()
+        {
+            _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon, "KILL"])).Output;
+            await (cutsPower ? Reboot(Node1) : Lab.Script("start", ["1", LabHost.MeshNetDaemon]));
+            await Eventually.Prints(
+                "the bridge is back",
+                () => Node1.MeshNet(s_apply[..^1]),
+                plan => plan.Contains("becomes a mesh network"),
+                TimeSpan.FromMinutes(2));
+            await Task.WhenAll(Sites(1).Take(2).Select(site => Reaches(Node1, site)));
         }
     });
 
@@ -251,28 +304,13 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         _ = (await Lab.Script("boot", [$"{host.Number}"], TimeSpan.FromMinutes(3))).Output;
     }
 
-    /// <summary>Ends the command when it announces a step, and then finishes its work by repeating it.</summary>
-    private async Task Interrupt(string step, bool cutsPower, params string[] flags)
-    {
-        await Sh(Node1, $"""
-            rm -f /tmp/progress; mkfifo /tmp/progress
-            meshnet {string.Join(' ', [.. s_apply, .. flags])} >/tmp/progress 2>&1 </dev/null &
-            grep -q '^{step}' /tmp/progress
-            kill -{(cutsPower ? "STOP" : "KILL")} $!
-            """);
-        if (cutsPower)
-        {
-            await Reboot(Node1);
-        }
-
-        await Eventually.Becomes(
-            $"status names the interruption at '{step}'",
-            () => Node1.MeshNet("status"),
-            status => status.Stdout.Contains("was interrupted while", StringComparison.Ordinal));
-        _ = (await Apply(Node1, flags)).Output;
-        Assert.DoesNotContain("interrupted", (await Node1.MeshNet("status")).Stdout, StringComparison.Ordinal);
-        await Task.WhenAll(Sites(1).Take(2).Select(site => Reaches(Node1, site)));
-    }
+    /// <summary>Kills the command when it announces a step.</summary>
+    private Task Interrupt(string step, params string[] flags) => Sh(Node1, $"""
+        rm -f /tmp/progress; mkfifo /tmp/progress
+        meshnet {string.Join(' ', [.. s_apply, .. flags])} >/tmp/progress 2>&1 </dev/null &
+        grep -q '^{step}' /tmp/progress
+        kill -KILL $!
+        """);
 
     /// <summary>The lab's own cleanup removes neither bridges nor a kept network.</summary>
     private async Task Cleanly(Func<Task> test)
@@ -286,7 +324,6 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
             LabHost[] hosts = [Node1, Node2];
             await Task.WhenAll(hosts.Select(host =>
                 Sh(host, "docker ps -aq | xargs -r docker rm -f; rm -rf /var/lib/meshnet/imports")));
-            _ = await Node1.MeshNet("network", "unexpose", "proxy");
             await Eventually.Becomes(
                 "the mesh network is removed",
                 () => Node1.MeshNet("network", "rm", "proxy"),

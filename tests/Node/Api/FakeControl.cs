@@ -9,6 +9,7 @@ using MeshNet.Features.Clients;
 using MeshNet.Features.Edges;
 using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
+using MeshNet.Features.Import;
 using MeshNet.Features.Ingress;
 using MeshNet.Features.Policy;
 using MeshNet.Node.Wiring;
@@ -20,6 +21,7 @@ namespace MeshNet.Node.Tests.Api;
 /// <summary>A daemon whose members are the test's.</summary>
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
+        IImports,
         IMeshEdges,
         IMeshEgress
 {
@@ -96,6 +98,10 @@ internal sealed class FakeControl
 
     public Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation) => Task.FromResult(new ExposeResult(
         new(request.Network, "host.node1", "10.50.0.9", "", "mnh012345678"), $"{request.Network}.meshnet.internal", "127.0.0.1:7953", false, "server=/meshnet.internal/127.0.0.1#7953"));
+
+    public string Begin(ConversionRequest request) => "1";
+
+    public ConversionProgress[] List() => [new("1", "proxy", ["stopping web"])];
 
     public Task<string> UnexposeAsync(string network, CancellationToken cancellation) => Task.FromResult($"this host has no address in network {network}");
 

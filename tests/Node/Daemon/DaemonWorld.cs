@@ -13,7 +13,6 @@ using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Identity;
-using MeshNet.Actors.Import;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
@@ -305,7 +304,6 @@ internal sealed class NodeScript
         GetTransportStatus => new TransportStatus(
             5, 6, 7, 8, 9, 10, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
         GetDriverStatus => new DriverStatus([], new()),
-        CheckImports => question,
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),

@@ -34,6 +34,21 @@ public sealed class BridgePlannerTests
             () => WithBridge(Automatic).Run("a")
                 .Run("b", "", one => one with { Attachments = [], Dependencies = ["id-a"], AutoRemove = true }),
             "b must restart, because it depends on a"),
+        ["removed-by-stop in a kept subnet"] =
+            (() => WithBridge(Chosen).Run("a", "", one => one with { AutoRemove = true }), "its address changes"),
+        ["subnet-taken of an idle bridge"] = (() => Taken(WithBridge(Chosen), "interface wg0"), "with --subnet"),
+        ["mac-address"] = (
+            () => WithBridge(Chosen).Run("a", "", one =>
+                one with { Attachments = [one.Attachments[0] with { MacAddress = "02:00:00:00:00:09" }] }),
+            "02:00:00:00:00:09, which Docker 25 to 29.2 forgets"),
+        ["address-named"] = (() => WithBridge(Chosen).Run("db").Run("a", "", Calls("10.9.0.2:5432")), "address of db"),
+        ["gateway-in-use"] = (() => Second().Run("a", "", Calls("10.9.0.1")), "host.docker.internal"),
+        ["gateway-in-use from another network"] = (
+            () => WithBridge(Chosen).Run("a", "", one => Calls("10.9.0.1")(one) with { Attachments = [] }),
+            "a reaches this host"),
+        ["gateway-in-use by a port"] = (
+            () => WithBridge(Chosen).Run("a", "", one => one with { Ports = [new("80/tcp", "10.9.0.1", "80", false)] }),
+            "publishes a port at the gateway's address"),
         ["paused"] = (() => WithBridge(Chosen).Run("a", "", one => one with { Paused = true }), "docker unpause a"),
         ["created-by-id"] = (() => WithBridge(Chosen).Run("a", "", one => one with { NetworkMode = "b0b0" }), "id"),
         ["network-differs"] = (
@@ -66,8 +81,6 @@ public sealed class BridgePlannerTests
 
         Conversion kept = Plan(WithBridge(Automatic).Run("a", "--ip=172.18.0.9"));
         Assert.Equal(Automatic, kept.NewNetwork!.Subnet);
-        Assert.Equal(new(Name, "172.18.255.254"), kept.Exposure);
-        Assert.Null(replaced.Exposure);
         Assert.False(Assert.Single(kept.Plan.Containers).Restarts);
     }
 
@@ -76,17 +89,43 @@ public sealed class BridgePlannerTests
     [InlineData("network other (driver bridge)", "", "subnet-changes")]
     public void Only_a_bridge_of_the_same_name_may_have_the_subnet_elsewhere(string holder, string subnet, string code)
     {
-        Conversion conversion = Plan(Taken(WithBridge(Chosen), holder));
+        Conversion conversion = Plan(Taken(WithBridge(Chosen), holder).Run("a"));
         Assert.Equal(subnet, conversion.NewNetwork!.Subnet);
         Assert.Contains(code, Warnings(conversion));
     }
 
     [Fact]
-    public void A_chosen_mac_address_is_a_warning()
+    public void A_bridge_whose_projects_are_down_keeps_its_subnet()
     {
-        Attachment chosen = new(Name, "", []) { MacAddress = "02:00:00:00:00:09" };
-        FakeConversionHost host = WithBridge(Chosen).Run("a", "", one => one with { Attachments = [chosen] });
-        Assert.Contains("mac-address", Warnings(Plan(host)));
+        FakeConversionHost host = WithBridge(Automatic).Run("proxy", "", one => one with { Running = false });
+        Assert.Equal(Automatic, Plan(host).NewNetwork!.Subnet);
+    }
+
+    [Fact]
+    public void A_container_that_calls_the_gateway_keeps_it_with_the_subnet_and_one_interface()
+    {
+        Conversion conversion = Plan(WithBridge(Automatic).Run("a", "", Calls("172.18.0.1:8123")));
+        Assert.Empty(conversion.Plan.Blockers);
+        Assert.Equal((Automatic, true), (conversion.NewNetwork!.Subnet, conversion.Plan.SingleInterface));
+        Assert.DoesNotContain("gateway-changes", Warnings(conversion));
+        Assert.Contains("gateway-changes", Warnings(Plan(WithBridge(Chosen).Run("a"))));
+    }
+
+    [Fact]
+    public void A_random_port_is_in_the_plan()
+    {
+        HostPort[] ports = [new("80/tcp", "", "32768", IsRandom: true), new("443/tcp", "", "443", IsRandom: false)];
+        ConversionPlan plan = Plan(WithBridge(Chosen).Run("a", "", one => one with { Ports = [.. ports] })).Plan;
+        Assert.Equal("restarts: its address changes; its random host port 32768 changes", plan.Containers[0].Effect);
+    }
+
+    [Fact]
+    public void A_network_that_has_become_external_is_converted_without_the_labels_of_compose()
+    {
+        FakeConversionHost host =
+            WithBridge(Chosen, one => one with { Labels = Pairs("com.docker.compose.project=a") });
+        Assert.Equal("compose-defined", Assert.Single(Plan(host).Plan.Blockers).Code);
+        Assert.Equal(Pairs("meshnet.keep=true"), Plan(host, new(Name, External: true)).NewNetwork!.Labels);
     }
 
     [Fact]
@@ -111,12 +150,12 @@ public sealed class BridgePlannerTests
     [Fact]
     public void A_proxy_restarts_if_another_address_changes_and_other_containers_do_not()
     {
-        FakeConversionHost host = Second(Other("db", "10.9.0.2"))
-            .Run("app").Run("front", "", one => one with { PublishesPorts = true }).Run("worker");
+        FakeConversionHost host = Second().Run("app")
+            .Run("front", "--ip=10.9.0.8", one => one with { PublishesPorts = true }).Run("worker", "--ip=10.9.0.9");
         Assert.Equal(
             [
                 "restarts: its address changes", "restarts: it may have cached an address that changes",
-                "keeps running; its address becomes a fixed one",
+                "keeps running",
             ],
             Plan(host).Plan.Containers.Select(container => container.Effect));
     }
@@ -141,7 +180,7 @@ public sealed class BridgePlannerTests
     [Fact]
     public void A_chosen_shape_wins_with_a_warning_and_cannot_change_an_existing_network()
     {
-        ConversionChoices single = new("", Pairs("single-interface=yes"));
+        ConversionRequest single = new(Name, Options: Pairs("single-interface=yes"));
         Conversion first = Plan(WithBridge(Chosen).Run("b", "", one => one with { PortListUse = "has -P" }), single);
         Assert.True(first.Plan.SingleInterface);
         Assert.Contains("needs-port-list", Warnings(first));
@@ -165,7 +204,7 @@ public sealed class BridgePlannerTests
             host.Containers[one.Id] = one with { Labels = one.Labels.Add("meshnet.separate-data", separate) };
         }
 
-        Assert.Equal(code, string.Concat(Warnings(Plan(host)).Except(["host-access"])));
+        Assert.Equal(code, string.Concat(Warnings(Plan(host)).Except(["host-access", "gateway-changes"])));
     }
 
     [Theory]
@@ -212,11 +251,11 @@ public sealed class BridgePlannerTests
         Assert.Equal(
             [
                 "docker network disconnect proxy tool",
-                @"cd /srv/my\ wiki && docker compose -p wiki -f a.yml down",
-                @"cd /srv/my\ shop && docker compose -p shop -f a.yml down",
+                "# run your usual 'docker compose down' for wiki, then shop, with the same files and profiles as "
+                    + "for 'up'",
+                "# check that 'docker network ls' no longer lists proxy",
                 "# now add the lines to the file",
-                @"cd /srv/my\ shop && docker compose -p shop -f a.yml up -d",
-                @"cd /srv/my\ wiki && docker compose -p wiki -f a.yml up -d",
+                "# run your usual 'docker compose up -d' for shop, then wiki",
                 "docker network connect --alias=t proxy tool",
             ],
             conversion.Plan.Commands.ToArray());
@@ -226,10 +265,10 @@ public sealed class BridgePlannerTests
     public void Without_a_mesh_there_is_a_plan_that_cannot_be_applied()
     {
         BridgePlanner planner = new(WithBridge(Chosen).Run("a").Survey, mesh: null, [], "this host is in no mesh");
-        ConversionPlan plan = planner.Convert(Name, ConversionChoices.None).Plan;
+        ConversionPlan plan = planner.Plan(new(Name)).Plan;
         Assert.Single(plan.Containers);
         Assert.EndsWith("this host is in no mesh", Assert.Single(plan.Blockers).Message, StringComparison.Ordinal);
-        Assert.EndsWith("It has: proxy", Assert.Throws<CliException>(() => planner.Undo("prxy")).Message);
+        Assert.EndsWith("It has: proxy", Assert.Throws<CliException>(() => planner.Plan(new("prxy"))).Message);
     }
 
     [Fact]
@@ -239,7 +278,7 @@ public sealed class BridgePlannerTests
         LocalNetwork bridge = WithBridge(Automatic).Networks[0];
         host.Run("a").Networks.Add(bridge with { Name = "newer" });
 
-        Conversion undo = new BridgePlanner(host.Survey, host.Mesh, [new(bridge, [])]).Undo(Name);
+        Conversion undo = new BridgePlanner(host.Survey, host.Mesh, [new(bridge, [])]).Plan(new(Name, Undo: true));
         Assert.Empty(undo.Record!.Bridge.Pools);
         Assert.Equal(["subnet-changes"], Warnings(undo));
     }
@@ -249,7 +288,7 @@ public sealed class BridgePlannerTests
     {
         FakeConversionHost host = WithBridge(Chosen, one => one with { Driver = "meshnet" }).WithMeshNetwork(Chosen);
 
-        Conversion undo = new BridgePlanner(host.Run("a").Survey, host.Mesh, []).Undo(Name);
+        Conversion undo = new BridgePlanner(host.Run("a").Survey, host.Mesh, []).Plan(new(Name, Undo: true));
 
         Assert.Empty(undo.Record!.Bridge.Pools);
     }
@@ -261,13 +300,16 @@ public sealed class BridgePlannerTests
     {
         FakeConversionHost host = WithBridge(Chosen).Run("a", "", one => one with { PublishesPorts = true });
 
-        Conversion conversion = Plan(host, new("", Pairs($"single-interface={isSingle}")));
+        Conversion conversion = Plan(host, new(Name, Options: Pairs($"single-interface={isSingle}")));
 
         Assert.Equal(warns, Warnings(conversion).Contains("ports-unlisted"));
     }
 
-    private static Conversion Plan(FakeConversionHost host, ConversionChoices? choices = null) =>
-        new BridgePlanner(host.Survey, host.Mesh, []).Convert(Name, choices ?? ConversionChoices.None);
+    private static Conversion Plan(FakeConversionHost host, ConversionRequest? request = null) =>
+        new BridgePlanner(host.Survey, host.Mesh, []).Plan(request ?? new(Name));
+
+    private static Func<HostContainer, HostContainer> Calls(string server) =>
+        container => container with { Contacts = [IPEndPoint.Parse(server)] };
 
     private static string[] Warnings(Conversion conversion) => [.. conversion.Plan.Warnings.Select(one => one.Code)];
 
@@ -294,7 +336,6 @@ public sealed class BridgePlannerTests
         Labels = Pairs(
             $"com.docker.compose.project={project}",
             "com.docker.compose.service=db",
-            $"com.docker.compose.project.working_dir=/srv/my {project}",
             "com.docker.compose.project.config_files=a.yml"),
     };
 }

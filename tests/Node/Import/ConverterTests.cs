@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Docker.Import.Bridges;
-using MeshNet.Features.Import;
 using static MeshNet.Node.Tests.Import.FakeConversionHost;
 
 namespace MeshNet.Node.Tests.Import;
@@ -16,7 +15,7 @@ public sealed class ConverterTests : IDisposable
 
     private ConversionStore Store => new(_state.FullName);
 
-    private Problem[] Problems => new ImportRecords(Store).FindProblems();
+    private ConversionRecord[] Unfinished => [.. Store.ReadAll().Where(record => record.IsUnfinished)];
 
     public void Dispose() => _state.Delete(recursive: true);
 
@@ -34,19 +33,77 @@ public sealed class ConverterTests : IDisposable
             host.State);
         Assert.Equal(["start app", "start sidecar", "start front"], Starts(host));
         Assert.Contains("starting container app", _progress);
-        Assert.Empty(Problems);
+        Assert.Empty(Unfinished);
     }
 
     [Fact]
-    public async Task Nothing_restarts_if_the_subnet_is_kept()
+    public async Task A_fixed_address_needs_no_restart_and_an_automatic_one_stays_automatic()
     {
-        FakeConversionHost host = Scene("kept subnet");
-        string[] addresses = Addresses(host);
+        FakeConversionHost host = WithBridge("172.20.0.0/24").Run("dns", "--ip=172.20.0.53").Run("app");
         await Apply(host);
 
-        Assert.Empty(Starts(host));
-        Assert.Equal(addresses, Addresses(host));
-        Assert.Equal("meshnet", host.Survey.Network(Name)!.Driver);
+        Assert.Equal(["start app"], Starts(host));
+        Assert.Equal(["app True meshnet", "dns True meshnet --ip=172.20.0.53"], host.State[2..]);
+    }
+
+    [Fact]
+    public async Task Containers_stop_and_start_in_the_order_of_depends_on_and_wait_for_health()
+    {
+        FakeConversionHost host = Shop();
+        int pauses = 0;
+        host.Meanwhile = () =>
+        {
+            if (host.Containers["id-db"] is { Running: true, Health: EndpointHealth.Starting } && ++pauses == 50)
+            {
+                host.Edit("db", one => one with { Health = EndpointHealth.Healthy });
+                host.Changes.Add("db is healthy");
+            }
+        };
+        await Apply(host);
+
+        Assert.Equal(
+            ["stop app", "stop db", "start db", "db is healthy", "start app"],
+            host.Changes.Where(call => call.StartsWith("st", StringComparison.Ordinal) || call == "db is healthy"));
+    }
+
+    [Fact]
+    public async Task A_dependency_that_does_not_become_healthy_restores_the_bridge_with_all_containers()
+    {
+        FakeConversionHost host = Shop();
+        string[] before = host.State;
+
+        CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host));
+        Assert.StartsWith("waiting for container db to be healthy failed", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(before, host.State);
+    }
+
+    [Theory]
+    [InlineData("has exited")]
+    [InlineData("keeps restarting")]
+    [InlineData("has lost the host port 443")]
+    [InlineData("has lost --alias=web on network proxy")]
+    [InlineData("no longer reaches this host at 10.9.0.1:8123")]
+    public async Task A_difference_that_shows_only_afterwards_restores_the_bridge(string difference)
+    {
+        ImmutableArray<HostPort> ports = [new("443/tcp", "", "443", IsRandom: false)];
+        FakeConversionHost host = WithBridge("10.9.0.0/24").Run(
+            "app", "--alias=web", one => one with { Ports = ports, Contacts = [IPEndPoint.Parse("10.9.0.1:8123")] });
+        string[] before = host.State;
+        host.HasFirewall = difference.StartsWith("no longer", StringComparison.Ordinal);
+        host.After = call => host.Edit("app", one => call == "create bridge" ? one with { Ports = ports } : one);
+        host.Meanwhile = () => host.Edit("app", one => difference switch
+        {
+            _ when !one.Running || !host.Survey.Network(Name)!.IsMesh || host.HasFirewall => one,
+            "has exited" => one with { Running = false, Attachments = [one.Attachments[0] with { Address = "" }] },
+            "keeps restarting" => one with { StartedAt = one.StartedAt + "1" },
+            "has lost the host port 443" => one with { Ports = [] },
+            _ => one with { Attachments = [one.Attachments[0] with { Options = [] }] },
+        });
+
+        CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host));
+        Assert.Contains($"container app {difference}", failure.Message, StringComparison.Ordinal);
+        Assert.EndsWith("The bridge is restored", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(before, host.State);
     }
 
     [Theory]
@@ -77,14 +134,14 @@ public sealed class ConverterTests : IDisposable
     [MemberData(nameof(Scenes))]
     public async Task A_failure_at_any_step_restores_the_bridge(string scene)
     {
-        foreach ((int step, bool isAfter) in (await Outcome(scene, isUndo: false)).Moments)
+        foreach ((int step, bool isAfter) in await Moments(scene, isUndo: false))
         {
             FakeConversionHost host = Scene(scene);
             string[] before = host.State;
             ThrowAt(host, step, isAfter, new EngineException(EngineFault.Refused, "no space left"));
 
             CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host));
-            Assert.EndsWith("failed: no space left. The bridge is restored", failure.Message, StringComparison.Ordinal);
+            Assert.EndsWith(": no space left. The bridge is restored", failure.Message, StringComparison.Ordinal);
             Assert.Equal(before, host.State);
             Assert.Empty(Store.ReadAll());
         }
@@ -92,12 +149,9 @@ public sealed class ConverterTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Interruptions))]
-    public async Task After_an_interruption_at_any_step_status_says_so_and_either_command_ends_it(
-        string scene, bool isUndo, string next, bool reboots)
+    public async Task An_interruption_at_any_step_ends_with_the_bridge(string scene, bool isUndo, bool reboots)
     {
-        bool endsAsBridge = next == "undo";
-        string[] expected = endsAsBridge ? Scene(scene).State : (await Outcome(scene, isUndo: false)).State;
-        foreach ((int step, bool isAfter) in (await Outcome(scene, isUndo)).Moments)
+        foreach ((int step, bool isAfter) in await Moments(scene, isUndo))
         {
             FakeConversionHost host = await Prepared(scene, isUndo);
             ThrowAt(host, step, isAfter, new OperationCanceledException());
@@ -107,19 +161,29 @@ public sealed class ConverterTests : IDisposable
                 host.Reboot("front");
             }
 
-            Problem problem = Assert.Single(Problems);
-            Assert.Contains($"interrupted while {_progress[^1]},", problem.Message, StringComparison.Ordinal);
-            await Apply(host, endsAsBridge);
-            Assert.Equal(expected, host.State);
-            Assert.Empty(Problems);
+            string outcome = $"the conversion was interrupted while {_progress[^1]}. The bridge is restored";
+            Assert.Equal(isUndo ? null : outcome, (await Record.ExceptionAsync(() => Recover(host)))?.Message);
+            Assert.Equal(Scene(scene).State, host.State);
+            Assert.Empty(Store.ReadAll());
         }
     }
 
     public static IEnumerable<object[]> Interruptions() =>
         from scene in new[] { "new subnet", "kept subnet", "second host" }
-        from run in new[] { (false, "apply"), (false, "undo"), (true, "undo") }
+        from isUndo in new[] { false, true }
         from reboots in new[] { false, true }
-        select new object[] { scene, run.Item1, run.Item2, reboots };
+        select new object[] { scene, isUndo, reboots };
+
+    [Fact]
+    public async Task A_stop_that_docker_finishes_after_an_interruption_is_awaited()
+    {
+        FakeConversionHost host = WithBridge("172.18.0.0/16").Run("slow");
+        ThrowAt(host, step: 1, isAfter: false, new OperationCanceledException());
+        await Assert.ThrowsAsync<OperationCanceledException>(() => Apply(host));
+
+        await Assert.ThrowsAsync<CliException>(() => Recover(host));
+        Assert.Equal(["create mesh network", "stop slow", "start slow", "remove mesh network"], host.Changes);
+    }
 
     [Fact]
     public async Task Containers_that_came_or_went_during_an_interruption_are_taken_into_account()
@@ -129,10 +193,10 @@ public sealed class ConverterTests : IDisposable
         await Assert.ThrowsAsync<OperationCanceledException>(() => Apply(host));
         host.Before = _ => { };
         host.Containers.Remove("id-old");
-        await Apply(host.Run("new", "--alias=late"));
+        await Assert.ThrowsAsync<CliException>(() => Recover(host.Run("new", "--alias=late")));
 
-        Assert.Contains("new True meshnet --alias=late", host.State);
-        Assert.Contains("app True meshnet --alias=web", host.State);
+        Assert.Contains("new True bridge --alias=late", host.State);
+        Assert.Contains("app True bridge --alias=web", host.State);
     }
 
     [Fact]
@@ -154,69 +218,91 @@ public sealed class ConverterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_container_that_starts_nowhere_does_not_keep_the_others_down()
+    public async Task A_container_that_starts_nowhere_keeps_its_network_and_the_others_run()
     {
-        FakeConversionHost host = Scene("new subnet").Run("broken");
-        host.Before = call => Refuse(call == "start broken", EngineFault.Refused);
+        FakeConversionHost host = Scene("new subnet").Run("broken", "--alias=shop");
+        host.Before = call =>
+        {
+            // As Docker 29 does.
+            host.Edit("broken", one => call == "start broken" ? one with { Attachments = [] } : one);
+            Refuse(call == "start broken", EngineFault.Refused);
+        };
 
         CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host));
-        Assert.Contains("restored, but container broken does not start: no", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("back, but container broken does not start: no", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("broken False bridge --alias=shop", host.State);
         Assert.Contains("front True bridge", host.State);
         Assert.Empty(Store.ReadAll());
     }
 
     [Fact]
-    public async Task A_restore_that_fails_too_stays_unfinished_and_names_the_command()
+    public async Task A_restore_that_fails_too_stays_unfinished_until_a_later_attempt_works()
     {
         FakeConversionHost host = Scene("new subnet");
         string[] before = host.State;
         host.Before = _ => Refuse(host.Changes.Contains("remove network"), EngineFault.Unreachable);
 
         CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host));
-        Assert.EndsWith("'meshnet import --from bridge proxy --undo --apply'", failure.Message,
-            StringComparison.Ordinal);
-        Assert.Single(Problems);
+        Assert.EndsWith("the daemon keeps trying: no", failure.Message, StringComparison.Ordinal);
+        Assert.NotNull(new BridgePlanner(host.Survey, host.Mesh, Store.ReadAll()).Plan(new(Name)).Refusal);
         host.Before = _ => { };
-        await Apply(host, isUndo: true);
+        failure = await Assert.ThrowsAsync<CliException>(() => Recover(host));
+        Assert.EndsWith("The bridge is restored", failure.Message, StringComparison.Ordinal);
         Assert.Equal(before, host.State);
     }
 
     [Fact]
-    public async Task A_container_with_rm_survives_the_conversion_and_its_undoing()
+    public async Task An_undo_that_gets_no_bridge_returns_to_the_mesh_network()
     {
-        FakeConversionHost host = Scene("kept subnet").Run("job", "", one => one with { AutoRemove = true });
-        await Apply(host);
-        await Apply(host, isUndo: true);
-        Assert.Contains("job True bridge --ip=172.20.0.4", host.State);
+        FakeConversionHost host = await Prepared("new subnet", isUndo: true);
+        string[] converted = host.State;
+        host.Before = call => Refuse(call == "create bridge", EngineFault.Refused);
+
+        CliException failure = await Assert.ThrowsAsync<CliException>(() => Apply(host, isUndo: true));
+        Assert.Equal("The bridge could not be made (no), so proxy is a mesh network", failure.Message);
+        Assert.Equal(converted, host.State);
+        Assert.Empty(Unfinished);
     }
 
     [Fact]
-    public async Task Undo_leaves_the_mesh_network_to_a_host_that_has_joined_it_even_if_that_has_no_containers()
+    public async Task A_container_with_rm_and_a_fixed_address_survives_the_conversion_and_its_undoing()
+    {
+        FakeConversionHost host =
+            Scene("kept subnet").Run("job", "--ip=172.20.0.9", one => one with { AutoRemove = true });
+        await Apply(host);
+        await Apply(host, isUndo: true);
+        Assert.Contains("job True bridge --ip=172.20.0.9", host.State);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Undo_leaves_the_mesh_network_to_an_idle_host_that_has_joined_it_unless_that_has_left(bool hasLeft)
     {
         FakeConversionHost host = Scene("new subnet");
         host.Mesh =
             host.Mesh with { Subnets = [new("there", "172.18.0.0/16", "network proxy (driver bridge)", false)] };
         await Apply(host);
-        host.Mesh = host.Mesh with { Subnets = [] };
+        host.Mesh = host.Mesh with { Subnets = [], Hosts = hasLeft ? ["here"] : ["here", "there"] };
         await Apply(host, isUndo: true);
 
-        Assert.Single(host.Mesh.Networks);
-        Assert.Contains("mesh network proxy stays for there", _progress);
+        Assert.Equal(hasLeft, host.Mesh.Networks.IsEmpty);
+        Assert.Equal(!hasLeft, _progress.Contains("mesh network proxy stays for there"));
     }
 
-    [Fact]
-    public void A_running_conversion_is_no_problem_and_a_damaged_record_is_one()
+    /// <summary>The database has started last, and is not healthy straight after a start.</summary>
+    private static FakeConversionHost Shop()
     {
-        using (IDisposable? running = Store.TryLock())
-        {
-            Store.Write(new(Scene("new subnet").Networks[0], []) { Step = "stopping app" });
-            Assert.Null(Store.TryLock());
-            Assert.Empty(Problems);
-        }
-
-        Assert.Equal("import-unfinished", Assert.Single(Problems).Type.Code);
-        File.WriteAllText(Path.Combine(_state.FullName, "imports", "other.json"), "{");
-        Assert.Contains("other.json is damaged", Assert.Single(Problems).Message);
+        const string Compose = "com.docker.compose.";
+        const string OnDatabase = "db:service_healthy:false";
+        ImmutableSortedDictionary<string, string> project = Pairs($"{Compose}project=shop");
+        FakeConversionHost host = WithBridge("172.18.0.0/16")
+            .Run("app", "", one => one with { Labels = project.Add($"{Compose}depends_on", OnDatabase) })
+            .Run("db", "", one => one with { Labels = project.Add($"{Compose}service", "db") });
+        host.Edit("db", one => one with { Health = EndpointHealth.Healthy });
+        host.After = call => host.Edit(
+            "db", one => call == "start db" ? one with { Health = EndpointHealth.Starting } : one);
+        return host;
     }
 
     private static FakeConversionHost Scene(string scene) => (scene switch
@@ -233,9 +319,6 @@ public sealed class ConverterTests : IDisposable
 
     private static IEnumerable<string> Starts(FakeConversionHost host) =>
         host.Changes.Where(call => call.StartsWith("start", StringComparison.Ordinal));
-
-    private static string[] Addresses(FakeConversionHost host) =>
-        [.. host.Containers.Values.Select(container => container.On(Name)?.Address ?? "")];
 
     private static void Interrupt(bool now) => _ = now ? throw new OperationCanceledException() : 0;
 
@@ -262,25 +345,26 @@ public sealed class ConverterTests : IDisposable
         return host;
     }
 
-    /// <summary>The result of an undisturbed run, and the moments before and after each of its changes.</summary>
-    private async Task<(string[] State, (int Step, bool IsAfter)[] Moments)> Outcome(string scene, bool isUndo)
+    /// <summary>The moments before and after each change of an undisturbed run.</summary>
+    private async Task<(int Step, bool IsAfter)[]> Moments(string scene, bool isUndo)
     {
         FakeConversionHost host = await Prepared(scene, isUndo);
         await Apply(host, isUndo);
         Store.Delete(Name);
         Assert.InRange(host.Changes.Count, 7, 30);
-        return (host.State, [.. host.Changes.SelectMany((_, step) => new[] { (step, false), (step, true) })]);
+        return [.. host.Changes.SelectMany((_, step) => new[] { (step, false), (step, true) })];
     }
 
     private async Task Apply(FakeConversionHost host, bool isUndo = false)
     {
-        using IDisposable? held = Store.TryLock();
-        BridgePlanner planner = new(host.Survey, host.Mesh, Store.ReadAll());
-        Conversion conversion = isUndo ? planner.Undo(Name) : planner.Convert(Name, ConversionChoices.None);
+        Conversion conversion = new BridgePlanner(host.Survey, host.Mesh, Store.ReadAll()).Plan(new(Name, isUndo));
         Assert.Empty(conversion.Plan.Blockers);
-        if (conversion.Record is not null)
+        if (conversion.Record is { } record)
         {
-            await new Converter(host, Store, _progress.Add).RunAsync(conversion, CancellationToken.None);
+            await new Converter(host, Store, record, _progress.Add).RunAsync(conversion, CancellationToken.None);
         }
     }
+
+    private Task Recover(FakeConversionHost host) =>
+        new Converter(host, Store, Assert.Single(Unfinished), _progress.Add).RecoverAsync(CancellationToken.None);
 }

@@ -18,7 +18,7 @@ internal sealed class FakeConversionHost : IConversionHost
 
     public SortedDictionary<string, HostContainer> Containers { get; } = [];
 
-    public MeshUsage Mesh { get; set; } = new("here", [], [], []);
+    public MeshUsage Mesh { get; set; } = new("here", [], [], []) { Hosts = ["here", "there"] };
 
     /// <summary>The calls that have changed something, such as "start web".</summary>
     public List<string> Changes { get; } = [];
@@ -28,7 +28,14 @@ internal sealed class FakeConversionHost : IConversionHost
 
     public Action<string> After { get; set; } = _ => { };
 
-    public HostSurvey Survey => new([.. Networks], [.. Containers.Values], [IPNetwork.Parse("172.16.0.0/12")]);
+    /// <summary>Runs in each pause, as the containers' own life does.</summary>
+    public Action Meanwhile { get; set; } = () => { };
+
+    /// <summary>The host's firewall drops what comes from a mesh network.</summary>
+    public bool HasFirewall { get; set; }
+
+    public HostSurvey Survey =>
+        new([.. Networks], [.. Containers.Values], [IPNetwork.Parse("172.16.0.0/12")]) { ForgetsMacAddresses = true };
 
     /// <summary>What a user would compare, without the ids and automatic addresses that Docker chooses.</summary>
     public string[] State =>
@@ -64,6 +71,9 @@ internal sealed class FakeConversionHost : IConversionHost
 
         return this;
     }
+
+    public void Edit(string name, Func<HostContainer, HostContainer> change) =>
+        Containers[$"id-{name}"] = change(Containers[$"id-{name}"]);
 
     /// <summary>Adds the mesh network, as another host has created it.</summary>
     public FakeConversionHost WithMeshNetwork(string subnet, params NetworkUserRow[] users)
@@ -110,6 +120,12 @@ internal sealed class FakeConversionHost : IConversionHost
     public Task StartAsync(string container, CancellationToken cancellation) =>
         Change($"start {container[3..]}", () => Start(container));
 
+    public Task<EndpointHealth> ReadHealthAsync(string container, CancellationToken cancellation) =>
+        Task.FromResult(Containers[container].Health);
+
+    public Task<SocketError> ProbeAsync(string container, IPEndPoint server, CancellationToken cancellation) =>
+        Task.FromResult(HasFirewall && Survey.Network(Name)!.IsMesh ? SocketError.TimedOut : SocketError.Success);
+
     public Task ConnectAsync(string container, Attachment settings, CancellationToken cancellation) =>
         Change($"connect {container[3..]}", () =>
         {
@@ -142,15 +158,13 @@ internal sealed class FakeConversionHost : IConversionHost
     public Task RemoveMeshNetworkAsync(string name, CancellationToken cancellation) =>
         Change("remove mesh network", () => Mesh = Mesh with { Networks = [] });
 
-    public Task ExposeAsync(ExposeRequest exposure, CancellationToken cancellation) =>
-        Change("expose", () => Mesh = Mesh with { Networks = [Mesh.Networks[0] with { IsExposed = true }] });
-
     public Task UnexposeAsync(string network, CancellationToken cancellation) =>
         Change("unexpose", () => Mesh = Mesh with { Networks = [Mesh.Networks[0] with { IsExposed = false }] });
 
-    public Task PauseAsync(CancellationToken cancellation)
+    public Task PauseAsync(TimeSpan time, CancellationToken cancellation)
     {
         Mirror();
+        Meanwhile();
         return Task.CompletedTask;
     }
 

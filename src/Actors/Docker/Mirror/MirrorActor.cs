@@ -15,6 +15,7 @@ internal sealed class MirrorActor : WorkQueueActor
 
     /// <summary>The engine supports no network plugins (Podman).</summary>
     private bool _lacksPlugins;
+    private ImmutableArray<Block> _pools = [];
 
     /// <summary>The engine does not lock a network's name while it creates that network.</summary>
     private bool _mayRace;
@@ -31,6 +32,7 @@ internal sealed class MirrorActor : WorkQueueActor
         {
             _away = false;
             _lacksPlugins = listed.Listing.Engine.IsPodman;
+            _pools = _lacksPlugins ? [] : listed.Listing.Engine.BridgePools;
             _mayRace = listed.Listing.Engine.MajorVersion < 25;
             _mirror.Observe(listed.Listing.Networks);
             PublishSubnets();
@@ -258,7 +260,7 @@ internal sealed class MirrorActor : WorkQueueActor
         }
     }
 
-    private void PublishSubnets() => Context.System.EventStream.Publish(_mirror.Subnets());
+    private void PublishSubnets() => Context.System.EventStream.Publish(_mirror.Subnets() with { Pools = _pools });
 
     private void Inspect(string engineNetworkId) => Await(
         _engine.InspectNetworkAsync(engineNetworkId, CancellationToken.None),

@@ -37,8 +37,6 @@ internal sealed record Addressing(ImmutableArray<EnginePool> Pools, ImmutableSor
     public bool Contains(string address) =>
         IPAddress.TryParse(address, out IPAddress? parsed) && Subnets.Any(subnet => subnet.Contains(parsed));
 
-    public bool IsFree(string address) => Contains(address) && !Taken.ContainsKey(address);
-
     /// <summary>
     /// The IPv6 address that a mesh network gives the container with this IPv4 address; empty if none.
     /// </summary>
@@ -57,15 +55,6 @@ internal sealed record Addressing(ImmutableArray<EnginePool> Pools, ImmutableSor
         ];
         NetworkSubnets subnets = new(parts[0].Subnet, [.. parts.Skip(1)]);
         return Ipv6Subnet.TryParse(ipv6.Subnet, out Ipv6Subnet subnet) ? $"{subnet.Counterpart(unit, subnets)}" : "";
-    }
-
-    /// <summary>Automatic and fixed addresses are usually low ones, also on hosts that join later.</summary>
-    /// <returns>Empty if the subnet is full.</returns>
-    public string LastFreeIn(EnginePool pool, IEnumerable<string> wanted)
-    {
-        Block subnet = Block.Of(IPNetwork.Parse(pool.Subnet));
-        return Enumerable.Range(1, (int)Math.Min(Math.Max(subnet.Size, 2) - 2, int.MaxValue))
-            .Select(back => Ipv4.ToText(subnet.Last - (uint)back)).Except(wanted).FirstOrDefault(IsFree, "");
     }
 
     /// <summary>Whether an address is among those that the first so many containers get automatically.</summary>

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
@@ -13,11 +14,13 @@ public sealed record Conversion(ConversionPlan Plan, ConversionRecord? Record = 
     /// <summary>The mesh network to create; null if it exists.</summary>
     public NetworkRequest? NewNetwork { get; init; }
 
-    /// <summary>The host's own address to take in the mesh network; null if it needs none.</summary>
-    public ExposeRequest? Exposure { get; init; }
+    /// <summary>Why it cannot be carried out; null if it can.</summary>
+    public string? Refusal => Plan.Blockers is [var first, ..]
+        ? $"nothing was changed, because {Plan.Network} is blocked: {first.Message}"
+        : null;
 }
 
-/// <summary>Plans the conversion of a host's bridges. Pure.</summary>
+/// <summary>Plans the conversion of a host's bridges, and its undoing.</summary>
 /// <param name="mesh">Null if the daemon could not be asked.</param>
 /// <param name="meshError">Why it could not.</param>
 public sealed class BridgePlanner(
@@ -35,19 +38,47 @@ public sealed class BridgePlanner(
         .Union(records.Where(record => record.IsUnfinished).Select(record => record.Bridge.Name))
         .Order(StringComparer.Ordinal);
 
-    /// <exception cref="CliException">There is no such bridge.</exception>
-    public Conversion Convert(string name, ConversionChoices choices)
+    /// <exception cref="CliException">Docker cannot be read.</exception>
+    public static async Task<BridgePlanner> ReadAsync(
+        IConversionHost host, ConversionStore store, CancellationToken cancellation)
     {
-        if (RecordOf(name) is { IsUnfinished: true } unfinished)
+        HostSurvey survey;
+        try
         {
-            return Convert(unfinished with
-            {
-                Containers = unfinished.ContainersIn(host),
-                Choices = choices.IsEmpty ? unfinished.Choices : choices,
-                IsUndo = false,
-            });
+            survey = await host.SurveyAsync(cancellation);
+        }
+        catch (EngineException failure)
+        {
+            throw new CliException($"Docker: {failure.Message}");
         }
 
+        try
+        {
+            return new(survey, await host.ReadMeshAsync(cancellation), store.ReadAll());
+        }
+        catch (CliException failure)
+        {
+            // The plan is also for those who have not set up a mesh yet.
+            return new(survey, mesh: null, store.ReadAll(), failure.Message);
+        }
+    }
+
+    /// <exception cref="CliException">There is no such network, or the request is invalid.</exception>
+    public Conversion Plan(ConversionRequest request)
+    {
+        string name = request.Network;
+        if (RecordOf(name) is { IsUnfinished: true } unfinished)
+        {
+            string goal = unfinished.IsUndo ? "a bridge" : "a mesh network";
+            PlanFinding busy = new("unfinished", "wait until the daemon is done, or see 'meshnet status'");
+            return new(new(name, "none", $"the daemon is making it {goal}: {unfinished.Step}") { Blockers = [busy] });
+        }
+
+        return request.Undo ? Undo(name) : Convert(name, ConversionChoices.Of(request));
+    }
+
+    private Conversion Convert(string name, ConversionChoices choices)
+    {
         LocalNetwork network = Find(name);
         if (network.IsMesh)
         {
@@ -64,15 +95,15 @@ public sealed class BridgePlanner(
             return new(findings.AddTo(new(name, "none", Summary) { Containers = [.. containers] }));
         }
 
+        network = network with { IsExternal = network.IsExternal || choices.IsExternal };
         return Convert(new ConversionRecord(network, host.UsersOf(name)) { Choices = choices });
     }
 
-    /// <exception cref="CliException">There is no such network.</exception>
-    public Conversion Undo(string name)
+    private Conversion Undo(string name)
     {
         ConversionRecord? record = RecordOf(name);
         LocalNetwork? present = record is null ? Find(name) : host.Network(name);
-        if (record is not { IsUnfinished: true } && present is { IsMesh: false })
+        if (present is { IsMesh: false })
         {
             return new(new(name, "none", "it is a bridge already"));
         }
@@ -125,7 +156,7 @@ public sealed class BridgePlanner(
         checks.CheckAddresses(containers, addressing);
         ImmutableArray<Move> moves = Moves.Plan(bridge.Name, containers, addressing, isToMesh: true);
         WarnOfHosts(record, findings);
-        ConversionPlan plan = new(bridge.Name, joined is null ? "convert" : "join", SummaryOf(record, joined))
+        ConversionPlan plan = new(bridge.Name, joined is null ? "convert" : "join", SummaryOf(joined))
         {
             Subnets = [.. bridge.Pools.Select(pool => pool.Subnet)],
             NewSubnets = [.. addressing.Pools.Select(pool => pool.Subnet)],
@@ -134,22 +165,21 @@ public sealed class BridgePlanner(
             Containers = Moves.Describe(bridge.Name, moves),
             Commands = [record.Command + record.Choices.Flags],
         };
-        ExposeRequest? exposure = PlanExposure(bridge, addressing, moves, findings);
+        CheckUses(bridge, shape.SingleInterface && !bridge.Internal ? addressing.Pools : [], findings);
         if (bridge.Project is not null)
         {
             return new(ComposeSteps.AddTo(findings.AddTo(plan), bridge, containers, options.RemoveRange(own.Keys)));
         }
 
-        Moves.Check(moves, bridge, findings);
+        Moves.Check(moves, bridge, host, findings);
         record = record with
         {
-            OwnsNetwork = record.OwnsNetwork || joined is null,
-            Peers = [.. record.Peers.Union(record.HostsWithBridge(_mesh)).Union(JoinedNetwork.HostsOf(joined, _mesh))],
+            OwnsNetwork = joined is null,
+            Peers = [.. record.HostsWithBridge(_mesh).Union(JoinedNetwork.HostsOf(joined, _mesh))],
         };
         return new(findings.AddTo(plan), record)
         {
             Moves = moves,
-            Exposure = joined is { IsExposed: true } ? null : exposure,
             NewNetwork = joined is null ? created.Request(addressing.Pools, options) : null,
         };
     }
@@ -157,12 +187,9 @@ public sealed class BridgePlanner(
     private static int CountMembers(ConversionRecord record) =>
         record.Containers.Count(container => container.On(record.Bridge.Name) is not null);
 
-    private static string SummaryOf(ConversionRecord record, NetworkUsage? joined) => (record, joined) switch
-    {
-        ({ IsUnfinished: true }, _) => $"finishes the conversion, which was interrupted while {record.Step}",
-        (_, null) => "becomes a mesh network",
-        _ => $"joins the mesh network of that name, which was created on {joined.Network.CreatedOn}",
-    };
+    private static string SummaryOf(NetworkUsage? joined) => joined is null
+        ? "becomes a mesh network"
+        : $"joins the mesh network of that name, which was created on {joined.Network.CreatedOn}";
 
     private static ImmutableSortedDictionary<string, string> OptionsFor(
         ConversionRecord record, ImmutableSortedDictionary<string, string> options, Findings findings)
@@ -270,28 +297,15 @@ public sealed class BridgePlanner(
         }
     }
 
-    /// <summary>
-    /// Docker gives a new bridge no subnet that the host has a route to. Without such a route, the next Compose project
-    /// could get the mesh network's subnet, and its containers could then not join both networks.
-    /// </summary>
-    private ExposeRequest? PlanExposure(
-        LocalNetwork bridge, Addressing addressing, ImmutableArray<Move> moves, Findings findings)
+    /// <param name="toHost">The mesh network's subnets, if their gateways lead to the host.</param>
+    private void CheckUses(LocalNetwork bridge, ImmutableArray<EnginePool> toHost, Findings findings)
     {
-        string command = ShellCommand.Of($"meshnet network expose {bridge.Name}");
-        if (addressing.Pools.FirstOrDefault(host.MayReuse) is not { } pool || bridge.Project is not null)
-        {
-            findings.Warn(
-                "host-access",
-                "programs on the host, or with --network host, then reach the containers by published ports only, "
-                    + $"unless you run '{command}'");
-            return null;
-        }
-
-        string address = addressing.LastFreeIn(pool, moves.Select(move => move.Settings?.FixedAddress ?? ""));
+        AddressUses uses = new(host, bridge.Name, findings);
+        uses.CheckAutomatic();
+        uses.CheckGateways(bridge.Pools, toHost, isToMesh: true);
         findings.Warn(
-            "subnet-in-docker-pool",
-            $"this host gets the address {address} in the network, so that Docker does not give subnet "
-                + $"{pool.Subnet} to a new bridge. Run '{command}' on hosts that use the network without importing it");
-        return new(bridge.Name, address);
+            "host-access",
+            "programs on the host, or with --network host, then reach the containers by published ports only, "
+                + $"unless you run '{ShellCommand.Of($"meshnet network expose {bridge.Name}")}'");
     }
 }

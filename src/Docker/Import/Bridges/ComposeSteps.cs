@@ -20,18 +20,21 @@ internal static class ComposeSteps
         HostContainer[] members = [.. containers.Where(container => container.On(bridge.Name) is not null)];
         HostContainer[] loose = [.. members.Where(container => container.Project is null)];
         HostContainer? own = members.FirstOrDefault(container => container.Project == bridge.Project);
-        string[] guests =
-        [
-            .. members.Where(container => container.Project is not null && container.Project != bridge.Project)
-                .DistinctBy(container => container.Project).Select(ComposeOf),
-        ];
-        string owner = own is null ? ShellCommand.Of($"docker compose -p {bridge.Project!}") : ComposeOf(own);
+        string[] guests = [.. members.Select(one => one.Project).OfType<string>().Except([bridge.Project!])];
         string file = own?.Labels.GetValueOrDefault($"{Prefix}project.config_files")?.Split(',')[0] ?? "its file";
         return plan with
         {
             Action = "edit-compose-file",
             Summary = $"the Compose project {bridge.Project} defines it, so change {file} instead of converting it",
             NewSubnets = [],
+            Blockers =
+            [
+                new(
+                    "compose-defined",
+                    "Compose has created the network: follow the steps below. If all files declare it external by "
+                        + "now, add --external instead"),
+                .. plan.Blockers,
+            ],
             Warnings =
             [
                 .. plan.Warnings.Where(warning => warning.Code != "subnet-changes"),
@@ -43,9 +46,11 @@ internal static class ComposeSteps
             Commands =
             [
                 .. loose.Select(one => ShellCommand.Of($"docker network disconnect {bridge.Name} {one.Name}")),
-                .. guests.Append(owner).Select(compose => $"{compose} down"),
+                $"# run your usual 'docker compose down' for {string.Join(", then ", [.. guests, bridge.Project])}, "
+                    + "with the same files and profiles as for 'up'",
+                $"# check that 'docker network ls' no longer lists {bridge.Name}",
                 "# now add the lines to the file",
-                .. guests.Prepend(owner).Select(compose => $"{compose} up -d"),
+                $"# run your usual 'docker compose up -d' for {string.Join(", then ", [bridge.Project, .. guests])}",
                 .. loose.Select(one => ConnectCommand(one.On(bridge.Name)!, one.Name)),
             ],
         };
@@ -72,19 +77,4 @@ internal static class ComposeSteps
         .. options.Take(1).Select(_ => "    driver_opts:"),
         .. options.Select(option => $"      {option.Key}: \"{option.Value}\""),
     ];
-
-    /// <summary>The Compose command that has created a container, from the labels that Compose gave it.</summary>
-    private static string ComposeOf(HostContainer container)
-    {
-        IEnumerable<string> flags = Values("config_files").SelectMany(file => new[] { "-f", file })
-            .Concat(Values("environment_file").SelectMany(file => new[] { "--env-file", file }))
-            .Prepend(container.Project!);
-        string compose = ShellCommand.Of($"docker compose -p {flags}");
-        return container.Labels.TryGetValue($"{Prefix}project.working_dir", out string? directory)
-            ? $"cd {ShellCommand.Word(directory)} && {compose}"
-            : compose;
-
-        string[] Values(string label) => container.Labels.GetValueOrDefault($"{Prefix}project.{label}", "")
-            .Split(',', StringSplitOptions.RemoveEmptyEntries);
-    }
 }

@@ -66,6 +66,11 @@ internal sealed class ContainerChecks(string network, ImmutableArray<NetworkUser
         }
 
         findings.Warn(
+            "mesh-features",
+            containers.Where(container => container.On(network) is not null
+                && container.Labels.Keys.Any(label => label is EngineNames.AllowLabel or EngineNames.IngressLabel)),
+            $"{EngineNames.AllowLabel} and {EngineNames.IngressLabel} do nothing on a bridge, and begin to apply here");
+        findings.Warn(
             "foreign-addresses",
             containers.Where(container => container.On(network) is { } attachment
                 && (container.ConfiguresInterfaces || attachment.ValuesOf("--link-local-ip").Any())),

@@ -12,6 +12,12 @@ public sealed record ConversionRecord(LocalNetwork Bridge, ImmutableArray<HostCo
     /// <summary>What was being done last, such as "starting container web"; empty once all is done.</summary>
     public string Step { get; init; } = "";
 
+    /// <summary>The ids of the containers that this step stops. Docker goes on with that without the daemon.</summary>
+    public ImmutableArray<string> Stopping { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Why the bridge is being restored; null if the user has asked for it.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>The containers are on their way back to the bridge.</summary>
     public bool IsUndo { get; init; }
 
@@ -21,13 +27,13 @@ public sealed record ConversionRecord(LocalNetwork Bridge, ImmutableArray<HostCo
     /// <summary>The other hosts that had a network of this name. One without a bridge needs the mesh network.</summary>
     public ImmutableArray<string> Peers { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>The flags that the conversion began with, which also hold when it is resumed.</summary>
+    /// <summary>The flags that the conversion began with.</summary>
     public ConversionChoices Choices { get; init; } = ConversionChoices.None;
 
     [JsonIgnore]
     public bool IsUnfinished => Step.Length > 0;
 
-    /// <summary>The command that finishes it.</summary>
+    /// <summary>The command that carries it out.</summary>
     [JsonIgnore]
     public string Command => CommandFor(Bridge.Name, IsUndo);
 
@@ -41,8 +47,7 @@ public sealed record ConversionRecord(LocalNetwork Bridge, ImmutableArray<HostCo
     /// <summary>The other hosts that need the mesh network, even if their Compose projects are down.</summary>
     public string[] HostsThatNeed(NetworkUsage network, MeshUsage mesh) =>
     [
-        .. Peers.Except(HostsWithBridge(mesh)).Union(network.Users.Select(user => user.Host))
-            .Where(host => host.Length > 0),
+        .. Peers.Except(HostsWithBridge(mesh)).Union(network.Users.Select(user => user.Host)).Intersect(mesh.Hosts),
     ];
 
     /// <summary>The containers that still exist, as they were, and those that have joined the network since.</summary>
@@ -64,12 +69,29 @@ public sealed record ConversionChoices(string Subnet, ImmutableSortedDictionary<
 {
     public static ConversionChoices None { get; } = new("", ImmutableSortedDictionary<string, string>.Empty);
 
-    [JsonIgnore]
-    public bool IsEmpty => Subnet.Length == 0 && Options.IsEmpty;
+    /// <inheritdoc cref="LocalNetwork.IsExternal"/>
+    public bool IsExternal { get; init; }
+
+    /// <exception cref="CliException">The subnet or an option is invalid.</exception>
+    public static ConversionChoices Of(ConversionRequest request)
+    {
+        string subnet = AddressText.Subnet(request.Subnet);
+        if (subnet.Length > 0 && !(Block.TryParse(subnet, out Block block) && block.Start != 0))
+        {
+            throw new CliException(
+                $"--subnet '{Printable.Shorten(subnet)}' is not an IPv4 subnet: write it like "
+                    + $"10.50.0.0/24{AddressText.Hint(subnet)}");
+        }
+
+        return request.Options?.FirstOrDefault(option => option.Value is null).Key is { } empty
+            ? throw new CliException($"the value of '{empty}' is null: send a string")
+            : new(subnet, request.Options ?? None.Options) { IsExternal = request.External };
+    }
 
     /// <summary>As flags of the command, each with a space before it.</summary>
     [JsonIgnore]
-    public string Flags => (Subnet.Length > 0 ? $" --subnet {ShellCommand.Word(Subnet)}" : "")
+    public string Flags => (IsExternal ? " --external" : "")
+        + (Subnet.Length > 0 ? $" --subnet {ShellCommand.Word(Subnet)}" : "")
         + string.Concat(Options.Select(option => $" -o {ShellCommand.Word($"{option.Key}={option.Value}")}"));
 }
 

@@ -2,13 +2,12 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using MeshNet.Linux.Files;
-using Microsoft.Win32.SafeHandles;
 
 namespace MeshNet.Docker.Import.Bridges;
 
 /// <summary>
-/// The conversion records, a file for each network. They are not in the daemon's database, because the command that
-/// writes them must be able to restore a bridge while the daemon is down.
+/// The conversion records, a file for each network. They are not in the daemon's database, because a plan needs them
+/// while the daemon is down, and a host that leaves the mesh must still get its bridge back.
 /// </summary>
 /// <exception cref="IOException">From every operation.</exception>
 public sealed class ConversionStore(string stateDirectory)
@@ -24,6 +23,13 @@ public sealed class ConversionStore(string stateDirectory)
     /// <summary>Replaces a record atomically, and so that it survives a power cut.</summary>
     public void Write(ConversionRecord record)
     {
+        if (!Directory.Exists(_directory))
+        {
+            Directory.CreateDirectory(
+                _directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            LinuxFile.SyncDirectory(stateDirectory);
+        }
+
         string path = PathOf(record.Bridge.Name);
         using (FileStream file = new($"{path}.new", FileMode.Create))
         {
@@ -39,29 +45,6 @@ public sealed class ConversionStore(string stateDirectory)
     {
         File.Delete(PathOf(network));
         LinuxFile.SyncDirectory(_directory);
-    }
-
-    /// <summary>
-    /// Takes the lock that a running conversion holds, and that the kernel releases when it is killed.
-    /// </summary>
-    /// <returns>Null if another process has it.</returns>
-    public IDisposable? TryLock()
-    {
-        if (!Directory.Exists(_directory))
-        {
-            Directory.CreateDirectory(
-                _directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            LinuxFile.SyncDirectory(stateDirectory);
-        }
-
-        HeldLock held = new(LinuxFile.Open(Path.Combine(_directory, "lock")));
-        if (LinuxFile.TryLock(held.File))
-        {
-            return held;
-        }
-
-        held.File.Dispose();
-        return null;
     }
 
     /// <exception cref="JsonException">It is not a record.</exception>
@@ -89,14 +72,4 @@ public sealed class ConversionStore(string stateDirectory)
     /// <summary>A network's name can be longer than a file's, and can contain any character.</summary>
     private string PathOf(string network) => Path.Combine(
         _directory, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(network)), 0, 8) + Extension);
-
-    private sealed record HeldLock(SafeFileHandle File) : IDisposable
-    {
-        /// <summary>Closing is not enough: a program that is being started has a copy of the descriptor.</summary>
-        public void Dispose()
-        {
-            LinuxFile.Unlock(File);
-            File.Dispose();
-        }
-    }
 }

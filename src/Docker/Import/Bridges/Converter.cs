@@ -3,213 +3,258 @@ using MeshNet.Contracts;
 
 namespace MeshNet.Docker.Import.Bridges;
 
-/// <summary>Carries out a conversion or its undoing, and restores the bridge if a conversion fails.</summary>
+/// <summary>
+/// Carries out one conversion, or its undoing. A conversion counts only once the host agrees with its record. After
+/// any failure, difference or interruption before that, the bridge is restored.
+/// </summary>
 /// <param name="progress">Takes a line for each step.</param>
-public sealed class Converter(IConversionHost host, ConversionStore store, Action<string> progress)
+/// <exception cref="CliException">It has failed; the message says in which state the network is.</exception>
+public sealed class Converter(
+    IConversionHost host, ConversionStore store, ConversionRecord record, Action<string> progress)
 {
     /// <summary>The reason of a failure if another host has just created the mesh network.</summary>
     public const string NameTaken = "name-taken";
 
-    /// <summary>In pauses. The daemon lists Docker's containers at least every 30 s.</summary>
-    private const int AttemptsMax = 400;
+    /// <summary>In tenths of a second. The daemon lists Docker's containers at least every 30 s.</summary>
+    private const int RemovalAttemptsMax = 400;
 
-    /// <exception cref="CliException">It has failed; the message says in which state the network is.</exception>
-    public Task RunAsync(Conversion conversion, CancellationToken cancellation) => conversion.Record!.IsUndo
-        ? UndoAsync(conversion, cancellation)
-        : ConvertAsync(conversion, conversion.Record, cancellation);
+    private ConversionRecord _record = record;
 
-    private static bool IsFailure(Exception failure) => failure is EngineException or CliException or IOException;
+    private string Name => _record.Bridge.Name;
 
-    private async Task ConvertAsync(Conversion conversion, ConversionRecord record, CancellationToken cancellation)
+    public async Task RunAsync(Conversion conversion, CancellationToken cancellation)
     {
-        string name = record.Bridge.Name;
-        string step = "beginning";
-        store.Write(record with { Step = step });
+        _record = _record with { Step = "beginning" };
+        store.Write(_record);
+        if (_record.IsUndo)
+        {
+            await ReturnAsync(reason: "", cancellation);
+            return;
+        }
+
         try
         {
-            // The mesh checks the network before any container is touched. Docker gets it when the bridge has gone.
-            if (conversion.NewNetwork is { } network)
-            {
-                Note($"creating mesh network {name}");
-                await host.CreateMeshNetworkAsync(network, cancellation);
-            }
-
-            Reattachment work = new(host, name, conversion.Moves, Note);
-            await work.AttachAsync(bridge: null, cancellation);
-            if (conversion.Exposure is { } exposure)
-            {
-                Note($"exposing mesh network {name}");
-                await InsistAsync(() => host.ExposeAsync(exposure, cancellation), "unsupported", cancellation);
-            }
-
-            foreach (HostContainer container in await work.StoppedAsync(cancellation))
-            {
-                await work.StartAsync(container, cancellation);
-            }
-
-            await ReportExitedAsync(work, cancellation);
-            store.Write(record with { Step = "" });
+            await ConvertAsync(conversion, cancellation);
         }
         catch (Exception failure) when (IsFailure(failure))
         {
-            if (failure is CliException { Reason: NameTaken })
+            string reason = (failure as CliException)?.Reason ?? "";
+            progress($"{_record.Step} failed, so the bridge is restored");
+            _record = _record with
             {
-                // Another host was faster.
-                record = record with { OwnsNetwork = false };
-            }
-
-            string cause = $"{step} failed: {failure.Message.TrimEnd('.')}";
-            progress($"{step} failed, so the bridge is restored");
-            throw new CliException($"{cause}. {await RestoreAsync(record, cancellation)}")
-            {
-                Reason = (failure as CliException)?.Reason ?? "",
+                IsUndo = true,
+                Cause = $"{_record.Step} failed: {failure.Message.TrimEnd('.')}",
+                OwnsNetwork = _record.OwnsNetwork && reason != NameTaken,
             };
-        }
-
-        progress($"{name} is a mesh network. To go back: {ConversionRecord.CommandFor(name, isUndo: true)}");
-
-        void Note(string next)
-        {
-            step = next;
-            store.Write(record with { Step = step });
-            progress(step);
+            await ReturnAsync(reason, cancellation);
         }
     }
 
-    /// <returns>The outcome, as a sentence.</returns>
-    private async Task<string> RestoreAsync(ConversionRecord record, CancellationToken cancellation)
+    /// <summary>Ends what an unfinished record has begun, from whichever state the host is in.</summary>
+    public Task RecoverAsync(CancellationToken cancellation)
     {
-        record = record with { IsUndo = true };
+        if (!_record.IsUndo)
+        {
+            _record = _record with { IsUndo = true, Cause = $"the conversion was interrupted while {_record.Step}" };
+            progress($"{_record.Cause}, so the bridge is restored");
+        }
+
+        return ReturnAsync(reason: "", cancellation);
+    }
+
+    /// <summary>Even a bug must not leave the containers down. A daemon that stops recovers later.</summary>
+    private static bool IsFailure(Exception failure) => failure is not OperationCanceledException;
+
+    /// <returns>Null, or why the work was refused. A Docker that is away is no refusal.</returns>
+    private static async Task<string?> RefusalOfAsync(Task work)
+    {
         try
         {
-            record = record with { Containers = record.ContainersIn(await host.SurveyAsync(cancellation)) };
-            string[] errors = await ReturnAsync(record, UndoPlanner.MovesOf(record), cancellation);
-            return errors.Length == 0
-                ? "The bridge is restored"
-                : $"The bridge is restored, but {string.Join("; ", errors)}";
+            await work;
+            return null;
+        }
+        catch (Exception refusal) when (refusal is EngineException { Fault: EngineFault.Refused } or CliException)
+        {
+            return refusal.Message.TrimEnd('.');
+        }
+    }
+
+    private async Task ConvertAsync(Conversion conversion, CancellationToken cancellation)
+    {
+        Verification verification = new(host, _record, progress);
+        await verification.ProbeHostAsync(cancellation);
+
+        // The mesh checks the network before any container is touched. Docker gets it when the bridge has gone.
+        if (conversion.NewNetwork is { } network)
+        {
+            Note($"creating mesh network {Name}");
+            await host.CreateMeshNetworkAsync(network, cancellation);
+        }
+
+        Reattachment work = new(host, Name, conversion.Moves, Note);
+        await work.AttachAsync(bridge: null, cancellation);
+        await work.StartAsync(refusals: null, cancellation);
+        Note("comparing the host with what it was");
+        LocalNetwork wanted = AsMesh(conversion.Plan.NewSubnets);
+        if (await verification.CompareAsync(wanted, new Dictionary<string, string>(), cancellation) is [_, ..] found)
+        {
+            throw new CliException(KernelResult.Summary("; ", found));
+        }
+
+        store.Write(_record with { Step = "" });
+        progress($"{Name} is a mesh network. To go back: {ConversionRecord.CommandFor(Name, isUndo: true)}");
+    }
+
+    private async Task ReturnAsync(string reason, CancellationToken cancellation)
+    {
+        string? shortfall;
+        try
+        {
+            shortfall = await RestoreAsync(cancellation);
         }
         catch (Exception failure) when (IsFailure(failure))
         {
-            return $"Restoring the bridge failed too: {failure.Message.TrimEnd('.')}. "
-                + $"When that is corrected, run '{record.Command}'";
+            shortfall = $"The way back to the bridge is not finished, and the daemon keeps trying: {failure.Message}";
         }
+
+        string?[] sentences = [_record.Cause, shortfall ?? "The bridge is restored"];
+        if (_record.Cause is not null || shortfall is not null)
+        {
+            throw new CliException(string.Join(". ", sentences.OfType<string>())) { Reason = reason };
+        }
+
+        progress($"{Name} is a bridge again");
     }
 
-    private async Task UndoAsync(Conversion conversion, CancellationToken cancellation)
+    /// <summary>Leaves the record unfinished only if it throws.</summary>
+    /// <returns>Null if the host agrees with its record; otherwise a sentence about its state.</returns>
+    private async Task<string?> RestoreAsync(CancellationToken cancellation)
     {
-        ConversionRecord record = conversion.Record!;
-        store.Write(record with { Step = "beginning" });
-        string[] errors;
+        _record = _record with { Containers = _record.ContainersIn(await host.SurveyAsync(cancellation)) };
+        Reattachment work = new(host, Name, UndoPlanner.MovesOf(_record), Note);
+        if (await RefusalOfAsync(work.StopAsync(_record.Stopping, cancellation)) is { } unstoppable)
+        {
+            progress($"warning: {unstoppable}");
+        }
+
+        string? refusal = await RefusalOfAsync(work.AttachAsync(_record.Bridge, cancellation));
+        if (refusal is not null)
+        {
+            // The daemon may have given Docker the mesh network again, just before the bridge was to be created.
+            refusal = await RefusalOfAsync(work.AttachAsync(_record.Bridge, cancellation));
+        }
+
+        // Without a bridge, the mesh network is better than none.
+        bool isBridge = await host.FindNetworkAsync(Name, cancellation) is { IsMesh: false };
+        if (!isBridge)
+        {
+            await work.AttachAsync(bridge: null, cancellation);
+        }
+
+        Dictionary<string, string> refusals = [];
+        refusal ??= await RefusalOfAsync(work.ReconnectDroppedAsync(cancellation));
+        await work.StartAsync(refusals, cancellation);
+        refusal ??= await RefusalOfAsync(work.ReconnectDroppedAsync(cancellation));
+        if (isBridge && refusal is not null)
+        {
+            throw new CliException(refusal);
+        }
+
+        Note("comparing the host with what it was");
+        LocalNetwork wanted = isBridge ? _record.Bridge : AsMesh([]);
+        string[] found = await new Verification(host, _record, progress).CompareAsync(wanted, refusals, cancellation);
+        string differences = KernelResult.Summary("; ", found);
+        if (!isBridge)
+        {
+            store.Write(_record with { Step = "", IsUndo = false, Cause = null });
+            return $"The bridge could not be made ({refusal}), so {Name} is a mesh network"
+                + (found.Length > 0 ? $", and {differences}" : "");
+        }
+
+        await LeaveMeshNetworkAsync(cancellation);
+        store.Delete(Name);
+        return found.Length > 0 ? $"The bridge is back, but {differences}" : null;
+    }
+
+    private LocalNetwork AsMesh(ImmutableArray<string> subnets) => _record.Bridge with
+    {
+        Driver = EngineNames.Driver,
+        Pools =
+            [.. subnets.Select(one => new EnginePool(one, "", "", ImmutableSortedDictionary<string, string>.Empty))],
+    };
+
+    /// <summary>Comes last, so that the containers are back on their bridge whatever the mesh does.</summary>
+    private async Task LeaveMeshNetworkAsync(CancellationToken cancellation)
+    {
+        MeshUsage mesh;
         try
         {
-            errors = await ReturnAsync(record, conversion.Moves, cancellation);
+            mesh = await host.ReadMeshAsync(cancellation);
         }
-        catch (Exception failure) when (IsFailure(failure))
+        catch (CliException refusal) when (refusal.Reason == "not-in-mesh")
         {
-            throw new CliException(
-                $"the last step failed: {failure.Message.TrimEnd('.')}. When that is corrected, repeat this command");
+            return;
         }
 
-        if (errors.Length > 0)
-        {
-            throw new CliException($"{record.Bridge.Name} is a bridge again, but {string.Join("; ", errors)}");
-        }
-
-        progress($"{record.Bridge.Name} is a bridge again");
-    }
-
-    /// <returns>Why containers did not start. One that cannot must not keep the others down.</returns>
-    private async Task<string[]> ReturnAsync(
-        ConversionRecord record, ImmutableArray<Move> moves, CancellationToken cancellation)
-    {
-        string name = record.Bridge.Name;
-        Reattachment work = new(host, name, moves, Note);
-        await work.AttachAsync(record.Bridge, cancellation);
-        List<string> errors = [];
-        foreach (HostContainer container in await work.StoppedAsync(cancellation))
-        {
-            try
-            {
-                await work.StartAsync(container, cancellation);
-            }
-            catch (EngineException refusal) when (refusal.Fault == EngineFault.Refused)
-            {
-                errors.Add($"container {container.Name} does not start: {refusal.Message}");
-            }
-        }
-
-        await ReportExitedAsync(work, cancellation);
-        await LeaveMeshNetworkAsync(record, Note, cancellation);
-        store.Delete(name);
-        return [.. errors];
-
-        void Note(string step)
-        {
-            try
-            {
-                store.Write(record with { Step = step });
-            }
-            catch (IOException failure)
-            {
-                // A full disk must not keep the containers from their bridge, and the earlier record is enough.
-                progress($"warning: the next step could not be recorded: {failure.Message}");
-            }
-
-            progress(step);
-        }
-    }
-
-    /// <summary>Comes last, so that the containers are back on their bridge even if the daemon is down.</summary>
-    private async Task LeaveMeshNetworkAsync(
-        ConversionRecord record, Action<string> note, CancellationToken cancellation)
-    {
-        string name = record.Bridge.Name;
-        MeshUsage mesh = await host.ReadMeshAsync(cancellation);
-        if (mesh.Networks.FirstOrDefault(one => one.Network.Name == name) is not { } network)
+        if (mesh.Networks.FirstOrDefault(one => one.Network.Name == Name) is not { } network)
         {
             return;
         }
 
         if (network.IsExposed)
         {
-            note($"unexposing mesh network {name}");
-            await host.UnexposeAsync(name, cancellation);
+            Note($"unexposing mesh network {Name}");
+            await host.UnexposeAsync(Name, cancellation);
         }
 
-        if (record.HostsThatNeed(network, mesh) is [_, ..] hosts)
+        if (_record.HostsThatNeed(network, mesh) is [_, ..] hosts)
         {
-            progress($"mesh network {name} stays for {Printable.List(hosts)}");
+            progress($"mesh network {Name} stays for {Printable.List(hosts)}");
         }
-        else if (record.OwnsNetwork)
+        else if (_record.OwnsNetwork)
         {
-            note($"removing mesh network {name}");
-            await InsistAsync(() => host.RemoveMeshNetworkAsync(name, cancellation), "in-use", cancellation);
+            Note($"removing mesh network {Name}");
+            await RemoveMeshNetworkAsync(cancellation);
         }
     }
 
-    /// <summary>Repeats a request that the daemon refuses because it has not noticed a change in Docker yet.</summary>
-    private async Task InsistAsync(Func<Task> request, string reason, CancellationToken cancellation)
+    /// <summary>The daemon refuses until it has noticed that the containers have left.</summary>
+    private async Task RemoveMeshNetworkAsync(CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                await request();
+                await host.RemoveMeshNetworkAsync(Name, cancellation);
                 return;
             }
-            catch (CliException refusal) when (refusal.Reason == reason && attempt < AttemptsMax)
+            catch (CliException refusal) when (refusal.Reason == "in-use" && attempt < RemovalAttemptsMax)
             {
-                await host.PauseAsync(cancellation);
+                await host.PauseAsync(TimeSpan.FromMilliseconds(100), cancellation);
+            }
+            catch (CliException refusal) when (refusal.Reason == "in-use")
+            {
+                progress($"mesh network {Name} stays: {refusal.Message}");
+                return;
             }
         }
     }
 
-    private async Task ReportExitedAsync(Reattachment work, CancellationToken cancellation)
+    private void Note(string step) => Note(step, []);
+
+    private void Note(string step, ImmutableArray<string> stopping)
     {
-        foreach (HostContainer container in await work.StoppedAsync(cancellation))
+        _record = _record with { Step = step, Stopping = stopping };
+        try
         {
-            string logs = ShellCommand.Of($"docker logs {container.Name}");
-            progress($"warning: container {container.Name} is not running: see '{logs}'");
+            store.Write(_record);
         }
+        catch (IOException failure) when (_record.IsUndo)
+        {
+            // A full disk must not keep the containers from their bridge, and the earlier record is enough.
+            progress($"warning: the next step could not be recorded: {failure.Message}");
+        }
+
+        progress(step);
     }
 }

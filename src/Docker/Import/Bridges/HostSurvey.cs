@@ -13,6 +13,12 @@ public sealed record HostSurvey(
 {
     public bool IsPodman { get; init; }
 
+    /// <summary>This Docker drops a chosen MAC address when it reconnects a container.</summary>
+    public bool ForgetsMacAddresses { get; init; }
+
+    /// <summary>The host's own TCP servers.</summary>
+    public ImmutableArray<IPEndPoint> Servers { get; init; } = [];
+
     public LocalNetwork? Network(string name) => Networks.FirstOrDefault(network => network.Name == name);
 
     /// <summary>Whether Docker, which does not know the mesh's subnets, could give this one to a new bridge.</summary>
@@ -21,7 +27,7 @@ public sealed record HostSurvey(
 
     public HostContainer? Container(string id) => Containers.FirstOrDefault(container => container.Id == id);
 
-    /// <summary>The network's containers, and the running ones that share a namespace with one of those.</summary>
+    /// <summary>The network's containers, and the running ones that must restart with one of those.</summary>
     public ImmutableArray<HostContainer> UsersOf(string network)
     {
         List<HostContainer> users = [.. Containers.Where(container => container.On(network) is not null)];
@@ -58,12 +64,15 @@ public sealed record LocalNetwork(
     /// <summary>A plugin or Swarm assigns its addresses, so a bridge with the same settings would be another.</summary>
     public bool IsManaged { get; init; }
 
+    /// <summary>Compose has created it, but its project's files now declare it external.</summary>
+    public bool IsExternal { get; init; }
+
     [JsonIgnore]
     public bool IsMesh => Driver == EngineNames.Driver;
 
-    /// <summary>The Compose project whose file defines it; null for a hand-made one.</summary>
+    /// <summary>The Compose project whose file defines it; null if none does.</summary>
     [JsonIgnore]
-    public string? Project => Labels.GetValueOrDefault(ComposeNames.ProjectLabel);
+    public string? Project => IsExternal ? null : Labels.GetValueOrDefault(ComposeNames.ProjectLabel);
 
     /// <summary>How the mesh names it, and any host's network like it, among the users of subnets.</summary>
     [JsonIgnore]
@@ -81,7 +90,12 @@ public sealed record HostContainer(
     /// <summary>Also while Docker is about to restart it.</summary>
     public bool Running { get; init; }
 
+    /// <summary>Its process has ended, and Docker is about to start it again.</summary>
+    public bool Restarting { get; init; }
+
     public bool Paused { get; init; }
+
+    public EndpointHealth Health { get; init; }
 
     /// <summary>It has <c>--rm</c>, so a stop removes it.</summary>
     public bool AutoRemove { get; init; }
@@ -95,6 +109,16 @@ public sealed record HostContainer(
     public ImmutableArray<string> Dependencies { get; init; } = [];
 
     public bool PublishesPorts { get; init; }
+
+    /// <summary>The host's ports that lead to it at the moment.</summary>
+    public ImmutableArray<HostPort> Ports { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>
+    /// The addresses in Docker's subnets that its settings name, with port 0 where they name none, and the gateways
+    /// that it has connections to.
+    /// </summary>
+    [JsonIgnore]
+    public ImmutableArray<IPEndPoint> Contacts { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The addresses of servers behind a published port that do not listen at 0.0.0.0.</summary>
     public ImmutableArray<string> BoundAddresses { get; init; } = [];
@@ -117,9 +141,27 @@ public sealed record HostContainer(
 
     public Attachment? On(string network) => Attachments.FirstOrDefault(attachment => attachment.Network == network);
 
-    public bool Needs(HostContainer other) => Dependencies.Any(reference =>
+    /// <summary>It must restart when the other does.</summary>
+    public bool Needs(HostContainer other) => DependencyOn(other) is [_, _, "true"] || Dependencies.Any(reference =>
         reference == other.Name || other.Id.StartsWith(reference, StringComparison.Ordinal));
+
+    /// <summary>It starts after the other, and stops before it.</summary>
+    public bool Follows(HostContainer other) => Needs(other) || DependencyOn(other) is not null;
+
+    public bool AwaitsHealthOf(HostContainer other) => DependencyOn(other) is [_, "service_healthy", ..];
+
+    /// <summary>An entry of <c>depends_on</c>: the service, the condition, and whether both restart together.</summary>
+    private string[]? DependencyOn(HostContainer other) => Project is null || Project != other.Project
+        ? null
+        : Labels.GetValueOrDefault("com.docker.compose.depends_on", "").Split(',').Select(entry => entry.Split(':'))
+            .FirstOrDefault(parts => parts[0] == other.Labels.GetValueOrDefault(ComposeNames.ServiceLabel));
 }
+
+/// <summary>A published port.</summary>
+/// <param name="Target">The container's port, such as <c>80/tcp</c>.</param>
+/// <param name="Address">Empty for all of the host's.</param>
+/// <param name="IsRandom">Docker chooses the number anew at each start.</param>
+public sealed record HostPort(string Target, string Address, string Number, bool IsRandom);
 
 /// <summary>A container's settings on one network.</summary>
 /// <param name="NetworkId">Empty until it first starts on that network, which Docker then finds by name.</param>

@@ -20,6 +20,12 @@ public interface IConversionHost
 
     Task StartAsync(string container, CancellationToken cancellation);
 
+    /// <returns><see cref="EndpointHealth.Exited"/> unless it runs, or is about to.</returns>
+    Task<EndpointHealth> ReadHealthAsync(string container, CancellationToken cancellation);
+
+    /// <summary>Opens a TCP connection from inside a container, and closes it.</summary>
+    Task<SocketError> ProbeAsync(string container, IPEndPoint server, CancellationToken cancellation);
+
     Task ConnectAsync(string container, Attachment settings, CancellationToken cancellation);
 
     Task DisconnectAsync(string container, string network, CancellationToken cancellation);
@@ -30,10 +36,7 @@ public interface IConversionHost
 
     Task RemoveMeshNetworkAsync(string name, CancellationToken cancellation);
 
-    Task ExposeAsync(ExposeRequest exposure, CancellationToken cancellation);
-
     Task UnexposeAsync(string network, CancellationToken cancellation);
 
-    /// <summary>Waits a tenth of a second, between two looks at something that the daemon is about to do.</summary>
-    Task PauseAsync(CancellationToken cancellation);
+    Task PauseAsync(TimeSpan time, CancellationToken cancellation);
 }

@@ -18,7 +18,8 @@ internal static class JoinedNetwork
     /// <summary>The other hosts that have created a network or use it.</summary>
     public static IEnumerable<string> HostsOf(NetworkUsage? joined, MeshUsage mesh) => joined is null
         ? []
-        : joined.Users.Select(user => user.Host).Append(joined.Network.CreatedOn).Except([mesh.Host, ""]);
+        : joined.Users.Select(user => user.Host).Append(joined.Network.CreatedOn).Intersect(mesh.Hosts)
+            .Except([mesh.Host]);
 
     public static Addressing AddressingOf(NetworkUsage joined) => Addressing.Of(
         PoolsOf(joined.Network),

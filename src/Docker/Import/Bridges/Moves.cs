@@ -10,19 +10,18 @@ public sealed record Move(HostContainer Container, Attachment? Settings, string 
     public bool Restarts => RestartReason.Length > 0;
 }
 
-/// <summary>Decides which containers keep their addresses, which restart, and in which order they start.</summary>
+/// <summary>Decides which containers restart, and in which order they start.</summary>
 internal static class Moves
 {
-    /// <param name="isToMesh">
-    /// A running container then keeps its address if that is free, as a fixed one. Not so on a bridge, which would give
-    /// that address to another container while its owner is stopped.
-    /// </param>
+    /// <remarks>
+    /// An automatic address changes. Docker could only keep it as a fixed one, which an updater would then copy to a
+    /// second container.
+    /// </remarks>
     /// <returns>In the order in which to start them.</returns>
     public static ImmutableArray<Move> Plan(
         string network, ImmutableArray<HostContainer> containers, Addressing addressing, bool isToMesh)
     {
-        HashSet<string> wanted = [.. containers.Select(container => container.On(network)?.FixedAddress ?? "")];
-        List<Move> moves = [.. containers.Select(container => Own(container, Settle(container)))];
+        List<Move> moves = [.. containers.Select(container => Own(container, container.On(network)))];
         bool hasChange = moves.Any(move => move.Container.Running && Changes(move.Settings));
         List<Move> ordered = [];
         foreach (Move move in moves.OrderBy(Rank).ThenBy(move => move.Container.StartedAt, StringComparer.Ordinal))
@@ -31,15 +30,6 @@ internal static class Moves
         }
 
         return [.. ordered];
-
-        Attachment? Settle(HostContainer container)
-        {
-            Attachment? now = container.On(network);
-            bool mayKeep = (isToMesh || container.AutoRemove) && now is { FixedAddress: "" };
-            return mayKeep && addressing.IsFree(now!.Address) && !wanted.Contains(now.Address)
-                ? now.WithFixedAddress(now.Address)
-                : now;
-        }
 
         bool Changes(Attachment? settings) => settings is not null
             && ((settings.Address != settings.FixedAddress && settings.Address.Length > 0)
@@ -76,20 +66,15 @@ internal static class Moves
                 return;
             }
 
-            moves.FindAll(other => move.Container.Needs(other.Container))
+            moves.FindAll(other => move.Container.Follows(other.Container))
                 .ForEach(other => Add(other, dependents.Add(move)));
             ordered.Add(move with { RestartReason = ReasonFor(move, ordered, hasChange) });
         }
     }
 
-    /// <summary>Adds what keeps containers from being stopped and reconnected, and what they lose by that.</summary>
-    public static void Check(ImmutableArray<Move> moves, LocalNetwork from, Findings findings)
+    /// <summary>Adds what keeps containers from being stopped and reconnected.</summary>
+    public static void Check(ImmutableArray<Move> moves, LocalNetwork from, HostSurvey host, Findings findings)
     {
-        findings.Warn(
-            "mac-address",
-            moves.Where(move => move.Settings?.MacAddress.Length > 0).Select(move => move.Container),
-            "Docker 25 to 29 can forget a chosen MAC address when it reconnects a container. To get it back, create "
-                + "the container again afterwards");
         foreach (Move move in moves)
         {
             HostContainer container = move.Container;
@@ -104,6 +89,15 @@ internal static class Moves
             {
                 string command = ShellCommand.Of($"docker unpause {container.Name}");
                 findings.Block("paused", $"container {container.Name} is paused: run '{command}'");
+            }
+
+            if (host.ForgetsMacAddresses && move.Settings is { MacAddress.Length: > 0 } settings)
+            {
+                findings.Block(
+                    "mac-address",
+                    $"container {container.Name} has the chosen MAC address {settings.MacAddress}, which Docker 25 to "
+                        + "29.2 forgets when it reconnects a container: remove it, as with 'docker compose down', and "
+                        + "create it again afterwards");
             }
 
             // Docker looks that id up at each start, and nothing can change it.
@@ -132,16 +126,18 @@ internal static class Moves
                now.FixedAddresses.Any(),
                move.Settings?.FixedAddresses.FirstOrDefault() ?? "",
                move.Restarts,
-               EffectOf(move, now)),
+               EffectOf(move) + string.Concat(PortChangesOf(move))),
     ];
 
-    private static string EffectOf(Move move, Attachment now) => move switch
+    private static string EffectOf(Move move) => move switch
     {
         { Restarts: true } => $"restarts: {move.RestartReason}",
         { Container.Running: false } => "stays stopped",
-        _ when move.Settings!.FixedAddress != now.FixedAddress => "keeps running; its address becomes a fixed one",
         _ => "keeps running",
     };
+
+    private static IEnumerable<string> PortChangesOf(Move move) => move.Container.Ports
+        .Where(port => port.IsRandom).Select(port => $"; its random host port {port.Number} changes");
 
     /// <param name="earlier">Includes the containers that it depends on.</param>
     /// <param name="hasChange">The address of some running container changes.</param>

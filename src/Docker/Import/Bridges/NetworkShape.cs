@@ -80,6 +80,14 @@ internal sealed record NetworkShape(bool SingleInterface, string Reason)
             }
         }
 
+        foreach (HostContainer container in containers.Where(one => AddressUses.GatewaysOf(one, bridge.Pools).Any()))
+        {
+            yield return new(
+                "host-at-gateway",
+                $"container {container.Name} reaches the host at the gateway's address",
+                "that address does not lead to the host");
+        }
+
         if (bridge.EnablesIpv6)
         {
             yield return new(

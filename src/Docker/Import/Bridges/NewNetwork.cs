@@ -61,22 +61,14 @@ internal sealed class NewNetwork(
             ipv4 = [new(chosen, "", "", ImmutableSortedDictionary<string, string>.Empty)];
         }
 
-        bool needsIpv4 = chosen.Length > 0 || FixedAddresses.Any(address => !Addressing.IsIpv6(address));
-        bool keepsIpv4 = Keeps(ipv4, needsIpv4, ipv4.Any(host.MayReuse));
-
-        // Docker takes the IPv6 subnets of new bridges from unique local addresses.
-        bool isAutomatic = !keepsIpv4 && ipv6.Any(pool => pool.Subnet.StartsWith("fd", StringComparison.Ordinal));
-        bool keepsIpv6 = Keeps(ipv6, FixedAddresses.Any(Addressing.IsIpv6), isAutomatic);
-        ImmutableArray<EnginePool> pools = [.. keepsIpv4 ? ipv4 : [], .. keepsIpv6 ? ipv6 : []];
-        foreach (EnginePool pool in pools.Where(pool => pool.Gateway.Length > 0))
-        {
-            string gateway = Addressing.GatewayOf(pool with { Gateway = "" });
-            if (gateway != pool.Gateway)
-            {
-                findings.Warn("gateway-changes", $"the gateway's address changes from {pool.Gateway} to {gateway}");
-            }
-        }
-
+        // The projects of an idle bridge may be down, so their fixed addresses are unknown.
+        bool isIdle = !containers.Any(container => container.Running);
+        bool needsIpv4 = isIdle
+            || chosen.Length > 0
+            || FixedAddresses.Any(address => !Addressing.IsIpv6(address))
+            || containers.Any(container => AddressUses.GatewaysOf(container, ipv4).Any());
+        bool needsIpv6 = FixedAddresses.Any(Addressing.IsIpv6) || (isIdle && !ipv6.Any(host.MayReuse));
+        EnginePool[] pools = [.. Keeps(ipv4, needsIpv4) ? ipv4 : [], .. Keeps(ipv6, needsIpv6) ? ipv6 : []];
         return [.. pools.Select(pool => pool with { Gateway = "" })];
     }
 
@@ -88,7 +80,7 @@ internal sealed class NewNetwork(
             bridge.Name,
             ipv4.FirstOrDefault()?.Subnet ?? (isLarge ? LargeAutomaticSubnet : ""),
             bridge.Internal,
-            bridge.Labels.SetItem(KeepLabel.Name, "true"),
+            bridge.Labels.RemoveRange(bridge.Labels.Keys.Where(IsOfCompose)).SetItem(KeepLabel.Name, "true"),
             options,
             bridge.EnablesIpv6,
             pools.Except(ipv4).FirstOrDefault()?.Subnet ?? "",
@@ -99,6 +91,9 @@ internal sealed class NewNetwork(
             FurtherSubnets = [.. ipv4.Skip(1).Select(pool => pool.Subnet)],
         };
     }
+
+    /// <summary>With such labels, Compose would take an external network for its project's own.</summary>
+    private static bool IsOfCompose(string label) => label.StartsWith("com.docker.compose.", StringComparison.Ordinal);
 
     /// <summary>
     /// What uses a part of a subnet. Bridges of this name do not count: they give way to the network.
@@ -114,9 +109,8 @@ internal sealed class NewNetwork(
             .Select(one => $"{one.Subnet} of {one.User}").FirstOrDefault();
     }
 
-    /// <param name="isNeeded">The user or a fixed address asks for them.</param>
-    /// <param name="mayBeReused">Docker, which does not know the mesh's subnets, may give them to a new bridge.</param>
-    private bool Keeps(EnginePool[] pools, bool isNeeded, bool mayBeReused)
+    /// <summary>A subnet from Docker's pools is replaced if possible, since later hosts may have it in use.</summary>
+    private bool Keeps(EnginePool[] pools, bool isNeeded)
     {
         string subnets = string.Join(", ", pools.Select(pool => pool.Subnet));
         string? user =
@@ -125,16 +119,16 @@ internal sealed class NewNetwork(
         {
             string remedy = FixedAddresses.Any()
                 ? "remove that, or choose another subnet and change the fixed addresses"
-                : "choose another subnet";
+                : "choose another with --subnet, such as 10.50.0.0/24, and change any fixed addresses to match";
             findings.Block("subnet-taken", $"subnet {subnets} overlaps {user}: {remedy}");
         }
-        else if (user is not null || (mayBeReused && !isNeeded))
+        else if (user is not null || (!isNeeded && pools.Any(host.MayReuse)))
         {
-            string reason = user is null ? "Docker would give it to a new bridge" : $"it overlaps {user}";
+            string reason = user is null ? "Docker gives it to bridges" : $"it overlaps {user}";
             findings.Warn(
                 "subnet-changes",
                 $"subnet {subnets} is replaced by an automatic one, because {reason}. Update settings that name it, "
-                    + "such as a list of trusted proxies");
+                    + "such as trusted proxies, or fixed addresses of projects that are down");
             return false;
         }
 

@@ -1,13 +1,15 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 
 namespace MeshNet.Docker.Import.Bridges;
 
 /// <summary>
 /// Replaces a Docker network by another of the same name, and moves the containers over. Every step is derived from
-/// what Docker has now, so the same code begins a conversion, resumes it after a crash, and takes it back.
+/// what Docker has now, so the same code converts a bridge and restores it from any state.
 /// </summary>
-/// <param name="note">Is told each step before it begins.</param>
-internal sealed class Reattachment(IConversionHost host, string name, ImmutableArray<Move> moves, Action<string> note)
+/// <param name="note">Is told each step before it begins, and the ids of the containers that the step stops.</param>
+internal sealed class Reattachment(
+    IConversionHost host, string name, ImmutableArray<Move> moves, Action<string, ImmutableArray<string>> note)
 {
     /// <summary>
     /// Restart policies and the daemon's repairs also start and connect containers, which a pass can miss.
@@ -16,6 +18,11 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
 
     /// <summary>In pauses. The daemon retries a network that Docker has refused at least every 30 s.</summary>
     private const int MirrorWaitMax = 450;
+
+    /// <limit of="Networks" beyond="the bridge is restored">Seconds that an import waits for a health check</limit>
+    private const int HealthSecondsMax = 300;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Afterwards every container has its settings on the new network. Some may be stopped.</summary>
     /// <param name="bridge">Null if the new network is the mesh's, which the daemon creates in Docker.</param>
@@ -43,7 +50,7 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
             await DisconnectAsync(pending, cancellation);
             foreach (LocalNetwork network in old)
             {
-                note(network.IsMesh ? $"removing mesh network {name} from Docker" : $"removing bridge {name}");
+                Note(network.IsMesh ? $"removing mesh network {name} from Docker" : $"removing bridge {name}");
                 await host.RemoveNetworkAsync(network.Id, cancellation);
             }
 
@@ -52,29 +59,118 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
                 await CreateAsync(bridge, cancellation);
             }
 
-            foreach (Move move in pending)
+            await ConnectAsync(pending.Select(move => (move.Container, move.Settings!)), cancellation);
+        }
+    }
+
+    /// <summary>Starts the containers that ran before and do not now, each once its dependencies are ready.</summary>
+    /// <param name="refusals">
+    /// Takes Docker's errors by container id, so that one container does not keep the others down. Without it, the
+    /// first error is thrown.
+    /// </param>
+    public async Task StartAsync(Dictionary<string, string>? refusals, CancellationToken cancellation)
+    {
+        HostSurvey survey = await host.SurveyAsync(cancellation);
+        HashSet<string> awaited = [];
+        foreach ((HostContainer container, Attachment? settings, _) in moves.Where(move => move.Container.Running))
+        {
+            if (survey.Container(container.Id) is not { Running: false } now
+                || (settings is not null && now.On(name) is null))
             {
-                note($"connecting container {move.Container.Name}");
-                await host.ConnectAsync(move.Container.Id, move.Settings!, cancellation);
+                continue;
+            }
+
+            foreach (Move other in moves.Where(move => container.AwaitsHealthOf(move.Container)))
+            {
+                bool wasHealthy = other.Container is { Running: true, Health: not EndpointHealth.Unhealthy };
+                if (wasHealthy && awaited.Add(other.Container.Id)
+                    && !await BecomesHealthyAsync(other.Container, cancellation) && refusals is null)
+                {
+                    throw new CliException($"it is not healthy, so {container.Name} cannot start");
+                }
+            }
+
+            try
+            {
+                Note($"starting container {container.Name}");
+                await host.StartAsync(container.Id, cancellation);
+            }
+            catch (EngineException refusal) when (refusal.Fault == EngineFault.Refused && refusals is not null)
+            {
+                refusals[container.Id] = refusal.Message;
             }
         }
     }
 
-    /// <summary>The containers that ran before and do not now, in the order in which to start them.</summary>
-    public async Task<HostContainer[]> StoppedAsync(CancellationToken cancellation)
+    /// <summary>Docker 29 drops the network at which a container's start has failed, whichever that is.</summary>
+    public async Task ReconnectDroppedAsync(CancellationToken cancellation)
     {
         HostSurvey survey = await host.SurveyAsync(cancellation);
-        return
-        [
-            .. moves.Select(move => move.Container)
-                .Where(container => container.Running && survey.Container(container.Id) is { Running: false }),
-        ];
+        IEnumerable<(HostContainer, Attachment)> dropped =
+            from move in moves
+            from attachment in move.Container.Attachments
+            where survey.Container(move.Container.Id) is { Running: false } now && now.On(attachment.Network) is null
+            where survey.Network(attachment.Network) is not null
+            select (move.Container, attachment);
+        await ConnectAsync(dropped, cancellation);
     }
 
-    public Task StartAsync(HostContainer container, CancellationToken cancellation)
+    /// <summary>Dependents stop first, and the rest all at once: each can take ten seconds or more.</summary>
+    public async Task StopAsync(IEnumerable<string> ids, CancellationToken cancellation)
     {
-        note($"starting container {container.Name}");
-        return host.StartAsync(container.Id, cancellation);
+        List<HostContainer> left = [.. moves.Select(move => move.Container).IntersectBy(ids, one => one.Id)];
+        while (left.Count > 0)
+        {
+            // The last in the order of starts can always stop, even in a cycle.
+            HostContainer[] next = [.. left.Where(one => one == left[^1] || !left.Any(other => other.Follows(one)))];
+            IEnumerable<string> names = next.Select(container => container.Name).Order(StringComparer.Ordinal);
+            note($"stopping {Printable.List([.. names])}", [.. next.Select(container => container.Id)]);
+            await Task.WhenAll(next.Select(container => host.StopAsync(container.Id, cancellation)));
+            left.RemoveAll(next.Contains);
+        }
+    }
+
+    private void Note(string step) => note(step, []);
+
+    private async Task<bool> BecomesHealthyAsync(HostContainer container, CancellationToken cancellation)
+    {
+        Note($"waiting for container {container.Name} to be healthy");
+        for (TimeSpan waited = TimeSpan.Zero; waited.TotalSeconds < HealthSecondsMax; waited += s_pause)
+        {
+            EndpointHealth health = await host.ReadHealthAsync(container.Id, cancellation);
+            if (health != EndpointHealth.Starting)
+            {
+                return health is EndpointHealth.Healthy or EndpointHealth.None;
+            }
+
+            await host.PauseAsync(s_pause, cancellation);
+        }
+
+        return false;
+    }
+
+    /// <summary>A refusal is thrown last, so that one container does not keep the others from their network.</summary>
+    private async Task ConnectAsync(
+        IEnumerable<(HostContainer Container, Attachment Settings)> connections, CancellationToken cancellation)
+    {
+        EngineException? first = null;
+        foreach ((HostContainer container, Attachment settings) in connections)
+        {
+            try
+            {
+                Note($"connecting container {container.Name}");
+                await host.ConnectAsync(container.Id, settings, cancellation);
+            }
+            catch (EngineException refusal) when (refusal.Fault == EngineFault.Refused)
+            {
+                first ??= new(refusal.Fault, $"container {container.Name}: {refusal.Message}", refusal);
+            }
+        }
+
+        if (first is not null)
+        {
+            throw first;
+        }
     }
 
     private bool IsPending(Move move, HostSurvey survey, LocalNetwork? target)
@@ -90,11 +186,9 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
         }
 
         // Docker 20.10 starts a container without networks on the one that it was created on, but without aliases.
-        bool hasSettings = !wanted.OptionsWithoutAddress.Except(now.Options).Any();
-        bool hasAddress = wanted.FixedAddress == now.FixedAddress
-            || (container.Running && wanted.FixedAddress.Length > 0 && wanted.FixedAddress == now.Address);
+        bool hasSettings = !wanted.Options.Except(now.Options).Any() && wanted.FixedAddress == now.FixedAddress;
         bool isOnTarget = now.NetworkId == target?.Id || (now.NetworkId.Length == 0 && !container.Running);
-        return !(isOnTarget && hasSettings && hasAddress);
+        return !(isOnTarget && hasSettings);
     }
 
     /// <summary>The ids of those that restart to move, and of those that would be left in a dead namespace.</summary>
@@ -120,24 +214,12 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
         return [.. down.Where(container => container.Running).Select(container => container.Id)];
     }
 
-    /// <summary>All at once, as Docker does at a shutdown: each can take ten seconds or more.</summary>
-    private async Task StopAsync(string[] ids, CancellationToken cancellation)
-    {
-        if (ids.Length > 0)
-        {
-            IEnumerable<string> names = moves.Where(move => ids.Contains(move.Container.Id))
-                .Select(move => move.Container.Name).Order(StringComparer.Ordinal);
-            note($"stopping {Printable.List([.. names])}");
-            await Task.WhenAll(ids.Select(id => host.StopAsync(id, cancellation)));
-        }
-    }
-
     private async Task DisconnectAsync(Move[] pending, CancellationToken cancellation)
     {
         HostSurvey survey = await host.SurveyAsync(cancellation);
         foreach (Move move in pending.Where(move => survey.Container(move.Container.Id)?.On(name) is not null))
         {
-            note($"disconnecting container {move.Container.Name}");
+            Note($"disconnecting container {move.Container.Name}");
             await host.DisconnectAsync(move.Container.Id, name, cancellation);
         }
     }
@@ -146,12 +228,12 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
     {
         if (bridge is not null)
         {
-            note($"creating bridge {name}");
+            Note($"creating bridge {name}");
             await host.CreateBridgeAsync(bridge, cancellation);
             return;
         }
 
-        note($"waiting for Docker to get mesh network {name}");
+        Note($"waiting for Docker to get mesh network {name}");
         for (int waited = 0; await host.FindNetworkAsync(name, cancellation) is not { IsMesh: true }; waited++)
         {
             if (waited == MirrorWaitMax)
@@ -159,7 +241,7 @@ internal sealed class Reattachment(IConversionHost host, string name, ImmutableA
                 throw new CliException("the daemon has not created it in Docker: see 'meshnet status'");
             }
 
-            await host.PauseAsync(cancellation);
+            await host.PauseAsync(s_pause, cancellation);
         }
     }
 }

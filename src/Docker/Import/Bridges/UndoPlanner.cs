@@ -4,7 +4,7 @@ using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Docker.Import.Bridges;
 
-/// <summary>Plans the way from a mesh network, or from an unfinished conversion, back to a bridge. Pure.</summary>
+/// <summary>Plans the way from a mesh network back to a bridge. Pure.</summary>
 internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings findings)
 {
     /// <summary>The moves that put the containers of a record on its bridge.</summary>
@@ -17,20 +17,15 @@ internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings find
         LocalNetwork? present = host.Network(name);
         NetworkUsage? shared = mesh.Networks.FirstOrDefault(other => other.Network.Name == name);
         ImmutableArray<EnginePool> meshPools = shared is null ? [] : JoinedNetwork.PoolsOf(shared.Network);
-        ImmutableArray<HostContainer> containers = earlier is { IsUnfinished: true }
-            ? earlier.ContainersIn(host)
-            : [.. host.UsersOf(name).Select(container => WithOriginalAddress(container, name, earlier))];
+        ImmutableArray<HostContainer> containers =
+            [.. host.UsersOf(name).Select(container => WithOriginalAddress(container, name, earlier))];
 
         // The IPv4 subnet stays with a mesh network that other hosts use. Older engines choose no IPv6 subnet.
         bool isShared = JoinedNetwork.HostsOf(shared, mesh).Any();
         LocalNetwork bridge = earlier?.Bridge
             ?? BridgeLike(present!, meshPools.RemoveAll(pool => isShared && !Addressing.IsIpv6(pool.Subnet)));
-        if (present is not { IsMesh: false })
-        {
-            bridge = bridge with { Pools = ChoosePools(bridge, containers, meshPools) };
-        }
-
-        if (bridge.Project is { } project)
+        bridge = bridge with { Pools = ChoosePools(bridge, containers, meshPools) };
+        if (present?.Project is { } project)
         {
             findings.Block(
                 "compose-defined",
@@ -41,12 +36,16 @@ internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings find
         ConversionRecord record = new(bridge, containers)
         {
             IsUndo = true,
-            OwnsNetwork = earlier is not { IsUnfinished: true } || earlier.OwnsNetwork,
+            OwnsNetwork = true,
             Peers = earlier?.Peers ?? [.. JoinedNetwork.HostsOf(shared, mesh)],
         };
         WarnOfOthers(record, shared);
         ImmutableArray<Move> moves = MovesOf(record);
-        Moves.Check(moves, present ?? bridge, findings);
+        Moves.Check(moves, present ?? bridge, host, findings);
+        AddressUses uses = new(host, name, findings);
+        uses.CheckAutomatic();
+        bool leadsToHost = shared is not null && DriverOptions.Of(shared.Network.Options).SingleInterface;
+        uses.CheckGateways(leadsToHost ? meshPools : [], bridge.Pools, isToMesh: false);
         ConversionPlan plan = new(name, "undo", "becomes a bridge on this host")
         {
             Subnets = [.. meshPools.Select(pool => pool.Subnet)],
@@ -57,7 +56,7 @@ internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings find
         return new(findings.AddTo(plan), record) { Moves = moves };
     }
 
-    /// <summary>An address that the conversion has made a fixed one becomes automatic again.</summary>
+    /// <summary>An address that the import of 0.6.0 has made a fixed one becomes automatic again.</summary>
     private static HostContainer WithOriginalAddress(HostContainer container, string name, ConversionRecord? earlier)
     {
         Attachment? then = earlier?.Containers.FirstOrDefault(one => one.Id == container.Id)?.On(name);

@@ -6,13 +6,29 @@ using Microsoft.AspNetCore.Routing;
 
 namespace MeshNet.Features.Import;
 
-/// <summary>The HTTP route that tells an import what the mesh's hosts use.</summary>
-internal sealed class UsageRoute(IMeshControl control) : IFeatureRoutes
+/// <summary>The HTTP routes with which an import is planned, begun and followed.</summary>
+internal sealed class ImportRoutes(IMeshControl control) : IFeatureRoutes
 {
-    public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing) =>
+    public void Map(IEndpointRouteBuilder reading, IEndpointRouteBuilder writing)
+    {
+        IImports imports = control.Service<IImports>();
         JsonRoutes.Get(
             writing, "/meshnet/usage", ModelJson.Default.MeshUsage, context => ReadAsync(context.RequestAborted))
             .Describe("Lists the subnets, names and addresses that the hosts use, which an import must avoid");
+        JsonRoutes.Post(
+            writing,
+            "/meshnet/imports",
+            RequestJson.Default.ConversionRequest,
+            """{"Network": "proxy"}""",
+            (request, _) => Task.FromResult(imports.Begin(request)))
+            .Describe("Begins to convert a bridge, or to undo that, and returns the attempt's id");
+        JsonRoutes.Get(
+            writing,
+            "/meshnet/imports",
+            ModelJson.Default.ConversionProgressArray,
+            _ => Task.FromResult(imports.List()))
+            .Describe("Shows the progress of the conversions since the daemon's start, the latest last");
+    }
 
     private async Task<MeshUsage> ReadAsync(CancellationToken cancellation)
     {
@@ -35,7 +51,10 @@ internal sealed class UsageRoute(IMeshControl control) : IFeatureRoutes
             from host in view.Nodes.Keys
             where host != view.Self && members.Members.GetValueOrDefault(host) is not { Status: MemberStatus.Alive }
             select NameOf(view, host);
-        return new(NameOf(view, view.Self), [.. subnets], [.. networks], [.. unreachable]);
+        return new(NameOf(view, view.Self), [.. subnets], [.. networks], [.. unreachable])
+        {
+            Hosts = [.. view.Nodes.Values.Select(host => host.Name)],
+        };
     }
 
     private static IEnumerable<NetworkUserRow> UsersOf(MeshView view, NetworkView network)
