@@ -12,6 +12,8 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// </summary>
     public const string LocalData = "meshnet.local-data";
 
+    public const string ComposeProject = "com.docker.compose.project";
+
     /// <summary>
     /// A host adds this label for a container with an egress list. It has the entries that concern the network's own
     /// addresses, and the hosts that expose the network enforce them.

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Endpoints;
-
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>One network's endpoints by name and by address. Immutable, and built incrementally from an earlier index.</summary>
@@ -133,7 +131,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
 
     /// <summary>By Compose project; the key is empty for containers without one.</summary>
     public ImmutableSortedDictionary<string, NamedEndpoints> ByProject => field ??= endpoints
-        .GroupBy(endpoint => endpoint.Record.Labels.Find(ComposeNames.ProjectLabel) ?? "")
+        .GroupBy(endpoint => endpoint.Record.Labels.Find(ContainerLabels.ComposeProject) ?? "")
         .ToImmutableSortedDictionary(own => own.Key, own => new NamedEndpoints([.. own]), StringComparer.Ordinal);
 
     /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>

@@ -7,7 +7,7 @@ namespace MeshNet.Protocol.Endpoints;
 /// </summary>
 public static class ComposeNames
 {
-    public const string ProjectLabel = "com.docker.compose.project";
+    public const string ProjectLabel = ContainerLabels.ComposeProject;
     public const string ServiceLabel = "com.docker.compose.service";
     private const string Digits = "0123456789";
 

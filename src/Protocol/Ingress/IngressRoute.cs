@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Ingress;
 

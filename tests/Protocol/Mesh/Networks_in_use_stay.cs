@@ -49,7 +49,6 @@ public sealed class Networks_in_use_stay
     {
         NetworkId idle = _cluster.MakeNetwork(0, "idle", traits: traits);
         _cluster.Pass(TimeSpan.FromSeconds(1));
-        _cluster.Mirror(1, "idle", idle);
 
         _cluster.Ask<object>(host, new UnbindNetwork($"engine-{host}-idle") { IsPrune = true });
         _cluster.Pass(TimeSpan.FromSeconds(1));

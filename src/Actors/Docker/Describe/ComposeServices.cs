@@ -24,7 +24,7 @@ internal sealed class ComposeServices
         {
             HasSeparateData = SwitchLabel.Read(container.Labels, EngineNames.SeparateDataLabel) == true,
         };
-        HashSet<string> bridges = [.. container.References.Select(one => one.NetworkName)];
+        SortedSet<string> bridges = new(container.References.Select(one => one.NetworkName), StringComparer.Ordinal);
         bridges.ExceptWith(["bridge", "host", EngineNames.NoneMode]);
         foreach ((NetworkId id, string network) in networks)
         {

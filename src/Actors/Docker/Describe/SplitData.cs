@@ -1,4 +1,5 @@
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Describe;

@@ -1,4 +1,4 @@
-namespace MeshNet.Protocol.Endpoints;
+namespace MeshNet.Protocol.Dns;
 
 /// <summary>
 /// Chooses among the hosts on which a Compose service keeps its own copy of the data, so that one client's writes all
