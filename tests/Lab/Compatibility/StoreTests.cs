@@ -6,6 +6,9 @@ namespace MeshNet.Lab.Tests.Compatibility;
 [Trait("Category", "Lab")]
 public sealed class StoreTests : IAsyncLifetime
 {
+    /// <summary>The token of these meshes is their key. A removed host has it, so the daemon soon ends it.</summary>
+    private static readonly string[] s_tokenIsKey = ["4fdc1cb4", "384aca21"];
+
     private static readonly string s_stores = Path.Combine(DockerLab.RepositoryRoot(), "tests", "Compatibility", "stores");
 
     private readonly DockerLab _lab = DockerLab.Another(hosts: 1);
@@ -47,7 +50,18 @@ public sealed class StoreTests : IAsyncLifetime
             Assert.True(JsonListing.Holds(now, then), $"meshnet {command} printed\n{now}\nand {commit} printed\n{then}");
         }
 
-        Assert.Contains(File.ReadAllText(Path.Combine(recorded, "token")).Trim(), (await Host.MeshNet("token")).Output, StringComparison.Ordinal);
+        string token = File.ReadAllText(Path.Combine(recorded, "token")).Trim();
+        string printed = (await Host.MeshNet("token")).Output;
+        if (s_tokenIsKey.Contains(commit) && !printed.Contains(token, StringComparison.Ordinal))
+        {
+            await Eventually.Becomes(
+                "the log says why the token has ended",
+                () => Task.FromResult(Host.Log),
+                log => log.Contains("docker-node3 must be locked out", StringComparison.Ordinal));
+            return;
+        }
+
+        Assert.Contains(token, printed, StringComparison.Ordinal);
     }
 
     /// <summary>The containers that ran on the recorded host have no processes here, as after a power cut. They keep everything but their health.</summary>

@@ -77,7 +77,8 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
         await Up(labels);
         Assert.False((await Node1.In("proxy-1", "timeout", "2", "redis-cli", "-h", "db", "ping")).Ok);
         (await Node3.In("db-1", "curl", "-sS", "-m", "2", "web")).Complains("(28)");
-        (await Node3.In("db-1", "curl", "-sS", "-m", "5", "outside.example")).Complains("(7)");
+        (await Node3.In("db-1", "curl", "-sS", "-m", "5", "outside.example")).Complains("(6)");
+        (await Node3.In("db-1", "curl", "-sS", "-m", "5", "203.0.113.10")).Complains("(7)");
         (await Node2.In("web-1", "curl", "-sS", "-m", "5", $"{Node1.Address}:8080")).Complains("(7)");
 
         string address = await Node1.AddressOf("proxy-1", "shop");
@@ -86,7 +87,8 @@ public sealed class WatchTests(DockerLab lab) : LabTest(lab)
         _ = (await Node3.Docker("rm", "-f", "db-1")).Output;
         string refusals = (await Node3.MeshNet("policy", "ls")).Output;
         Assert.Contains("tcp/6379 from proxy-1 (", refusals, StringComparison.Ordinal);
-        Assert.Contains("tcp/80 to 203.0.113.10 [outside.example] (1)", refusals, StringComparison.Ordinal);
+        Assert.Contains("tcp/80 to 203.0.113.10", refusals, StringComparison.Ordinal);
+        Assert.Contains("lookup of outside.example", refusals, StringComparison.Ordinal);
 
         // The oracle then checks that the last list and watch have left nothing behind.
         _ = (await Node2.Docker("rm", "-f", "web-1")).Output;
