@@ -81,9 +81,12 @@ internal sealed class NameServer : INameServer
         _probe = new DnsProbe(@namespace);
         _virtual = new VirtualIpRules(@namespace, sandbox.Path);
         CachedRoutes routes = new(() => OwnThread.RunAsync(() => @namespace.Run(SandboxRoutes.Read)), TimeProvider.System);
+        HostNameServers host = new(settings);
+        IReadOnlyList<IPEndPoint> hostServers = host.Current();
         _resolver = new SandboxResolver(settings, counters, table, _engine, upstreams, routes.ReadAsync, _stopping.Token)
         {
             Chosen = _chosen,
+            HaveHostServersChanged = () => !host.Current().SequenceEqual(hostServers),
             AdmitToEngine = AdmitToEngineAsync,
             ReadSearchDomains = () => ContainerResolverFile.SearchDomains(ResolverFilePath),
             FindObserver = () => shared.Observers?.GetValueOrDefault(sandbox.Path),

@@ -28,7 +28,12 @@ internal sealed partial class SandboxResolver(
     /// <summary>Starts with the first query that waits for the engine's report, so that an engine that hangs delays queries only once.</summary>
     private Task? _reportTimeout;
 
+    /// <summary>Docker's resolver has timed out where the host's servers answered.</summary>
+    private volatile bool _hasEngineTimedOut;
+
     public ChosenServers? Chosen { get; init; }
+
+    public Func<bool> HaveHostServersChanged { get; init; } = () => false;
 
     /// <summary>Finds who must know of an outside lookup before the container has its reply.</summary>
     public Func<LookupObserver?> FindObserver { get; init; } = () => null;
@@ -177,7 +182,8 @@ internal sealed partial class SandboxResolver(
         try
         {
             SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
-            LookupPath path = await ChoosePathAsync($"{question.Name}", reach, isDiagnosis).ConfigureAwait(false);
+            string name = $"{question.Name}";
+            LookupPath path = await ChoosePathAsync(name, reach, isDiagnosis).ConfigureAwait(false);
             if (path == LookupPath.Refused)
             {
                 // After any other error, resolver libraries retry, and some skip the rest of their search list.
@@ -187,7 +193,8 @@ internal sealed partial class SandboxResolver(
 
             (byte[]? reply, bool opens) = path switch
             {
-                LookupPath.Usual => (await AskOthersAsync(message, transport, reach).ConfigureAwait(false), false),
+                LookupPath.Usual =>
+                    (await AskOthersAsync(message, name, transport, reach).ConfigureAwait(false), false),
                 LookupPath.Engine => (await AskForNeighbourAsync(message, question).ConfigureAwait(false), false),
                 LookupPath.Exit => (await AskThroughExitAsync(message, transport).ConfigureAwait(false), false),
                 LookupPath.Listed => await AskForListedAsync(message, transport).ConfigureAwait(false),
@@ -258,16 +265,26 @@ internal sealed partial class SandboxResolver(
         }
     }
 
-    private async Task<byte[]?> AskOthersAsync(byte[] message, DnsTransport transport, SandboxReach reach)
+    /// <summary>Docker's resolver keeps the servers that the host had when the container started.</summary>
+    private bool IsEngineOutdated() =>
+        !_table.Container.IsPending && ChosenAddresses.IsEmpty && (_hasEngineTimedOut || HaveHostServersChanged());
+
+    private bool MayBeLocal(string name) => !_table.Container.LocalNetworks.IsEmpty
+        && (!name.Contains('.') || _table.Container.AreLocalNamesPending || _table.HasLocal(name));
+
+    private async Task<byte[]?> AskOthersAsync(byte[] message, string name, DnsTransport transport, SandboxReach reach)
     {
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         deadline.CancelAfter(settings.ForwardTimeout);
+        long since = Stopwatch.GetTimestamp();
         byte[]? reply = null;
         try
         {
             reply = reach switch
             {
                 SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
+                SandboxReach.Outside when IsEngineOutdated() =>
+                    MayBeLocal(name) ? await AskEngineAsync(message, transport).ConfigureAwait(false) : null,
                 SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false),
                 _ => null,
             };
@@ -277,6 +294,7 @@ internal sealed partial class SandboxResolver(
                 return reply;
             }
 
+            bool wasSlow = Stopwatch.GetElapsedTime(since) > settings.EngineNameTimeout;
             await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
             if (ChosenAddresses is { IsEmpty: false } servers)
             {
@@ -284,7 +302,18 @@ internal sealed partial class SandboxResolver(
                 return IsAnswer(own) ? own : reply ?? own;
             }
 
-            return reach == SandboxReach.Outside ? await upstreams!.AskAsync(message, transport, deadline.Token).ConfigureAwait(false) ?? reply : null;
+            if (reach != SandboxReach.Outside)
+            {
+                return null;
+            }
+
+            byte[]? ofHost = await upstreams!.AskAsync(message, transport, deadline.Token).ConfigureAwait(false);
+            if (wasSlow && IsAnswer(ofHost))
+            {
+                _hasEngineTimedOut = true;
+            }
+
+            return ofHost ?? reply;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -140,6 +140,27 @@ public sealed class SandboxResolverTests
         Assert.Equal([10, 50, 0, 5], (await resolver.ForwardAsync(Query("web"), DnsTransport.Datagram))[^4..]);
     }
 
+    [Fact]
+    public async Task Lookups_follow_a_change_of_the_hosts_servers()
+    {
+        bool hasChanged = false;
+        Server engine = new();
+        Server host = new();
+        SandboxResolver resolver = new(new(), new(), TestTables.Demo(), engine, host, ReadDefaultRoute, default)
+        {
+            HaveHostServersChanged = () => hasChanged,
+        };
+
+        await resolver.ForwardAsync(Query("example.com"), DnsTransport.Datagram);
+        Assert.Equal((1, 0), (engine.Queries, host.Queries));
+
+        hasChanged = true;
+        await resolver.ForwardAsync(Query("example.com"), DnsTransport.Datagram);
+        Assert.Equal((1, 1), (engine.Queries, host.Queries));
+
+        static Task<(string, string)> ReadDefaultRoute() => Task.FromResult(("eth1 0 1 3 0 0 0 0", ""));
+    }
+
     private static SandboxResolver Resolver(NameTable table, NameServerSettings settings, NameCounters counters) =>
         new(settings, counters, table, engine: null, new Nobody(), () => Task.FromResult(("", "")), default);
 
@@ -175,6 +196,17 @@ public sealed class SandboxResolverTests
         public void Unsent() => answerer.Unsent();
 
         public void Failed(Exception reason) => answerer.Failed(reason);
+    }
+
+    private sealed class Server : IForwarder
+    {
+        public int Queries { get; private set; }
+
+        public Task<byte[]?> AskAsync(byte[] query, DnsTransport transport, CancellationToken cancellation)
+        {
+            Queries++;
+            return Task.FromResult<byte[]?>([query[0], query[1], 0x81, 0x80, .. query[4..]]);
+        }
     }
 
     private sealed class Nobody : IForwarder
