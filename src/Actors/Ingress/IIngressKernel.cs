@@ -18,6 +18,10 @@ public interface IIngressKernel : IBlockingAdapter
 
     Ipv6Forwarding ReadIpv6();
 
+    /// <summary>Calls back, from any thread, when IP forwarding is switched; null if it cannot be.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    IDisposable? WatchForwarding(Action changed);
+
     /// <summary>Why another program's NAT may take an open port, as the end of a message; null if none can.</summary>
     string? FindEarlierRules();
 

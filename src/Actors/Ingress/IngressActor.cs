@@ -33,6 +33,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private ImmutableArray<IngressService> _services = [];
     private MeshView? _followed;
     private TransitState? _links;
+    private IDisposable? _forwarding;
     private bool _hasApplied;
     private IngressRecord? _announced;
 
@@ -119,7 +120,21 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     protected override bool IsSame(IngressRoute[] applied, IngressRoute[] desired) => applied.SequenceEqual(desired);
 
-    protected override KernelResult Apply(IngressRoute[] desired) => _kernel.Reconcile([.. desired]);
+    /// <summary>Until Docker turns IP forwarding on, visitors are proxied and lose their addresses.</summary>
+    protected override KernelResult Apply(IngressRoute[] desired)
+    {
+        IActorRef self = Self;
+        KernelResult result = new();
+        result.Try(KernelObject.Setting, Title, () =>
+            _forwarding ??= _kernel.WatchForwarding(() => self.Tell(new KernelChanged(), ActorRefs.NoSender)));
+        return result.Add(_kernel.Reconcile([.. desired]));
+    }
+
+    protected override void PostStop()
+    {
+        _forwarding?.Dispose();
+        base.PostStop();
+    }
 
     protected override KernelResult? Change(IngressRoute[] applied, IngressRoute[] desired) => Faults.IsEmpty ? _kernel.Apply([.. desired]) : null;
 

@@ -4,6 +4,7 @@ using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Ingress;
@@ -24,6 +25,9 @@ public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressK
     public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
 
     public Ipv6Forwarding ReadIpv6() => _ipv6.Read();
+
+    public IDisposable WatchForwarding(Action changed) =>
+        NetworkMonitor.WatchSettings(host.Namespace, link => link == -1, changed);
 
     public KernelResult Apply(ImmutableArray<IngressRoute> routes) => Converge(routes, isIncremental: true);
 

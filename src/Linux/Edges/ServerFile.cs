@@ -1,3 +1,4 @@
+using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Edges;
 
 namespace MeshNet.Linux.Edges;
@@ -20,8 +21,7 @@ public static class ServerFile
     private const string FlagSet = "type ether_type; size 64; flags dynamic";
     private const string Port = "ip daddr . meta l4proto . th dport";
 
-    // An ICMP error quotes the packet that caused it, after 8 bytes of its own.
-    private const string QuotesUdp = "@th,136,8 17";
+    private const string QuotesUdp = TransitRules.QuotesUdp;
     private const string QuotedSourcePort = "@th,224,16";
 
     private const string DeleteTable = $"nft 'add table {Table}; delete table {Table}'";

@@ -74,8 +74,27 @@ public sealed class NetworkMonitor : IDisposable
         return new NetworkMonitor(new Socket(new SafeSocketHandle(descriptor.Release(), ownsHandle: true)));
     }
 
-    /// <summary>Reports only <see cref="NetworkEvent.SettingChanged"/>.</summary>
-    public static NetworkMonitor OpenForSettings(NetworkNamespace networkNamespace)
+    /// <summary>Calls back, from any thread, when an IPv4 sysctl of a link has changed.</summary>
+    /// <param name="isWatched">Selects links by their index, which is -1 for the settings of "all".</param>
+    public static IDisposable WatchSettings(NetworkNamespace inside, Predicate<int> isWatched, Action changed)
+    {
+        NetworkMonitor monitor = OpenForSettings(inside);
+        ListenAsync().ObserveLoop("the monitor of the links' settings");
+        return monitor;
+
+        async Task ListenAsync()
+        {
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            {
+                if (happened is not NetworkEvent.SettingChanged setting || isWatched(setting.LinkIndex))
+                {
+                    changed();
+                }
+            }
+        }
+    }
+
+    private static NetworkMonitor OpenForSettings(NetworkNamespace networkNamespace)
     {
         using SafeDescriptor descriptor = networkNamespace.Run(NetlinkTransport.OpenDescriptor);
         NetlinkTransport.SetOption(descriptor, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, RTNLGRP_IPV4_NETCONF);

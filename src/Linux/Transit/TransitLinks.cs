@@ -73,23 +73,8 @@ public sealed class TransitLinks(OverlayHost host)
     }
 
     /// <summary>Calls back, from any thread, when a sysctl of a transit link has changed.</summary>
-    public IDisposable WatchSettings(Action changed)
-    {
-        NetworkMonitor monitor = NetworkMonitor.OpenForSettings(host.Namespace);
-        ListenAsync().ObserveLoop("the monitor of the transit links' settings");
-        return monitor;
-
-        async Task ListenAsync()
-        {
-            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
-            {
-                if (happened is not NetworkEvent.SettingChanged setting || IsTransit(setting.LinkIndex))
-                {
-                    changed();
-                }
-            }
-        }
-    }
+    public IDisposable WatchSettings(Action changed) =>
+        NetworkMonitor.WatchSettings(host.Namespace, IsTransit, changed);
 
     public KernelResult Remove()
     {

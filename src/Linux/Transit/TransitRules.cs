@@ -17,6 +17,9 @@ public static class TransitRules
     /// <summary>Both links, for nftables.</summary>
     public const string Links = $"\"{OverlayNames.TransitPrefix}*\"";
 
+    /// <summary>Matches an ICMP error about UDP, which quotes that packet after 8 bytes of its own.</summary>
+    internal const string QuotesUdp = "@th,136,8 17";
+
     public static string Body(TransitPlan plan) => Body(plan, TransitAddresses.V4);
 
     /// <summary>
@@ -48,10 +51,16 @@ public static class TransitRules
     {
         string ip = family.Keyword;
         string toThisHost = $"{ip} daddr {family.Of(plan.Address)}";
-        string toPeer = $"{ip} daddr set ct original zone {Map(plan, peer => peer.Zone, family.ReturnPathTo)}";
+        IEnumerable<string> returnPaths =
+            from peer in plan.PeersAndEdges
+            from zone in new[] { peer.Zone, peer.EdgeZone }
+            where zone is not null
+            select $"{zone} : {family.ReturnPathTo(peer)}";
+        string toPeer = $"{ip} daddr set ct original zone map {{ {string.Join(", ", returnPaths)} }}";
         return $$"""
             chain zones {
                 type filter hook prerouting priority raw; policy accept;
+                {{(family == TransitAddresses.V4 ? EdgeZones(plan) : "")}}
                 {{toThisHost}} iifname {{Links}} ct original zone set ether saddr {{Map(plan, MacOf, peer => peer.Zone)}}
             }
             # An ingress link's packets are forwarded only with the type "host".
@@ -102,6 +111,22 @@ public static class TransitRules
             {{Masking(plan, family)}}
             {{(plan.Peers.Any(peer => peer.IsTunnelled) ? Routed(plan, family) : "")}}
 
+            """;
+    }
+
+    /// <summary>
+    /// A visitor may send from one UDP port both to a peer and to an edge behind that peer. After a boot, the peer can
+    /// forward the one flow with the ports of the other, which here would lead it to the other's container (I18).
+    /// </summary>
+    private static string EdgeZones(TransitPlan plan)
+    {
+        string[] zones =
+            [.. plan.Peers.Where(peer => peer.EdgeZone is not null).Select(peer => $"{MacOf(peer)} : {peer.EdgeZone}")];
+        string fromEdge = $"{FieldRange.EdgeVisitor.Match} ip daddr {plan.Address} iifname {Links}";
+        string setZone = $"ct original zone set ether saddr map {{ {string.Join(", ", zones)} }} accept";
+        return zones.Length == 0 ? "" : $$"""
+            {{fromEdge}} meta l4proto udp {{setZone}}
+            {{fromEdge}} icmp type { destination-unreachable, time-exceeded } {{QuotesUdp}} {{setZone}}
             """;
     }
 

@@ -53,7 +53,7 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
         ];
         IEnumerable<TransitPeer> edges = view.Edges.Where(edge => edge.Find(view.Self) is not null)
             .Select(edge => new TransitPeer(edge.PeerAddress, edge.PeerAddress, IsTunnelled: false, EdgeMtu));
-        ImmutableArray<TransitPeer> all = WithZones([.. peers, .. edges]);
+        ImmutableArray<TransitPeer> all = WithZones([.. peers, .. edges], hasEdges: !view.Edges.IsEmpty);
         return all.IsEmpty ? null : new(paths.AddressesOf(view.Self).Source, self.Vtep, all[..peers.Length])
         {
             OtherSource = paths.OtherSource,
@@ -100,11 +100,13 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
     public bool CarriesIpv6(bool isTunnel) => HasIpv6 && LinkMtu(isTunnel) >= Ipv6MtuMin;
 
     /// <summary>A peer's zone follows from its address, so that it stays the same as other hosts come and go.</summary>
-    private static ImmutableArray<TransitPeer> WithZones(ImmutableArray<TransitPeer> peers)
+    private static ImmutableArray<TransitPeer> WithZones(ImmutableArray<TransitPeer> peers, bool hasEdges)
     {
         HashSet<uint> taken = [];
-        List<TransitPeer> numbered = [];
-        foreach (TransitPeer peer in peers)
+        ImmutableArray<TransitPeer> numbered = [.. peers.Select(peer => peer with { Zone = TakeZone(peer) })];
+        return hasEdges ? [.. numbered.Select(peer => peer with { EdgeZone = TakeZone(peer) })] : numbered;
+
+        ushort TakeZone(TransitPeer peer)
         {
             uint number = peer.Mark % ushort.MaxValue;
             while (!taken.Add(number))
@@ -112,10 +114,8 @@ public sealed record TransitPlan(IPAddress Address, IPAddress Vtep, ValueArray<T
                 number = (number + 1) % ushort.MaxValue;
             }
 
-            numbered.Add(peer with { Zone = (ushort)(number + 1) });
+            return (ushort)(number + 1);
         }
-
-        return [.. numbered];
     }
 }
 
@@ -125,6 +125,9 @@ public sealed record TransitPeer(IPAddress Address, IPAddress Vtep, bool IsTunne
 {
     /// <summary>The conntrack zone of the ingress connections that the peer forwards to this host.</summary>
     public ushort Zone { get; init; }
+
+    /// <summary>The zone of the UDP flows that the peer forwards from an edge; null in a mesh without edges.</summary>
+    public ushort? EdgeZone { get; init; }
 
     /// <summary>The conntrack mark of the connections that the peer routes to this host's containers.</summary>
     public uint Mark => Ipv4.ToUnit(Address);

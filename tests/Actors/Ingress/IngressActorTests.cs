@@ -16,6 +16,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel
     private readonly List<ImmutableArray<IngressRoute>> _applied = [];
     private readonly List<string> _edits = [];
     private KernelFault? _fault;
+    private Action? _switchForwarding;
     private long _refused;
     private IngressLocation _place = new(0x0A090001);
     private Ipv6Forwarding _ipv6 = new(null, [IPAddress.Parse("2001:db8::1")]);
@@ -44,6 +45,18 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel
         Advance(TimeSpan.FromMinutes(1));
         Assert.Single(_applied);
         ExpectNoMsg();
+    }
+
+    [Fact]
+    public void The_rules_are_written_again_as_soon_as_forwarding_is_switched_on()
+    {
+        Serve();
+        int before = _applied.Count;
+
+        _switchForwarding!();
+        Advance(TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(before + 1, _applied.Count);
     }
 
     [Fact]
@@ -179,6 +192,12 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel
     }
 
     public Ipv6Forwarding ReadIpv6() => _ipv6;
+
+    public IDisposable? WatchForwarding(Action changed)
+    {
+        _switchForwarding = changed;
+        return null;
+    }
 
     public string? FindEarlierRules() => null;
 

@@ -107,6 +107,57 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         Task<CommandResult> Ask(int host, int port) => Nat[host].Exec("curl", "-m", "9", $"127.0.0.1:{port}");
     }
 
+    /// <summary>As after a boot, the host that forwards both flows forgets the first before the second.</summary>
+    [Fact]
+    public async Task A_visitor_of_the_edge_does_not_inherit_its_flow_through_a_host()
+    {
+        const int Port = 7100;
+        await AddEdge();
+        int active = await ActiveHost();
+        int far = Home.Last(other => other != active);
+        await Serve(far, "shop", "service=game", $"ingress={Port}/udp@cloud");
+        await Serve(far, "admin", "service=game", $"ingress={Port}/udp@{Nat[active].Name}");
+        using Socket shop = await Listen("shop");
+        using Socket admin = await Listen("admin");
+        await Shell(Nat[active], $"""
+            ip netns add visitor
+            ip link add visitor0 up type veth peer eth0 netns visitor
+            ip address add 192.168.77.1/24 dev visitor0
+            ip -n visitor address add {Outside}/32 dev eth0
+            ip -n visitor link set eth0 up
+            ip -n visitor route add default via 192.168.77.1 dev eth0 onlink
+            ip route add {Outside} dev visitor0
+            """);
+        using (Socket near = await NamespaceSocket.OpenUdp($"{Nat[active].Root}/run/netns/visitor"))
+        {
+            await Arrives(near, "192.168.77.1", admin);
+        }
+
+        await Shell(Nat[active], "ip link delete visitor0; ip netns delete visitor");
+        await Shell(Nat[active], $"conntrack -D -p udp --dport {Port}");
+        using Socket visitor = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace);
+        await Arrives(visitor, Server.Address, shop);
+
+        async Task<Socket> Listen(string container)
+        {
+            Socket socket = await NamespaceSocket.OpenUdp(await Nat[far].NetworkNamespaceOf(container));
+            socket.Bind(new IPEndPoint(IPAddress.Any, Port));
+            return socket;
+        }
+
+        static async Task Arrives(Socket sender, string address, Socket listener)
+        {
+            sender.Bind(new IPEndPoint(IPAddress.Any, 5000));
+            await Eventually.Becomes($"a datagram to {address} arrives", Send, bytes => bytes > 0, NatLab.Timeout);
+
+            Task<int> Send()
+            {
+                sender.SendTo([1], new IPEndPoint(IPAddress.Parse(address), Port));
+                return Task.FromResult(listener.Available);
+            }
+        }
+    }
+
     [LongFact]
     public async Task Visitors_return_after_each_failure()
     {

@@ -15,6 +15,8 @@ internal sealed class SimulatedIngress : IIngressKernel
 
     public IngressLocation Attach(IngressBackend backend) => new(AddressOf(backend.ProcessId));
 
+    public IDisposable? WatchForwarding(Action changed) => null;
+
     public Ipv6Forwarding ReadIpv6() => new("it is simulated", []);
 
     public string? FindEarlierRules() => null;
