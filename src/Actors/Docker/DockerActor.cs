@@ -392,18 +392,12 @@ public sealed class DockerActor : WorkQueueActor
         foreach ((NetworkView network, EndpointView endpoint) in dead)
         {
             EndpointRecord record = endpoint.Record;
-            Problem removed = DockerProblems.EndpointRemoved.Raise(
-                record.Name, (container: record.Name, address: network.Record.TextOf(record.Address), network: network.Record.Name));
-            if (listed.Listing.First)
-            {
-                // This is what every boot looks like.
-                _log.Info("{0}", removed);
-            }
-            else
-            {
-                OnNotice(new(removed));
-            }
-
+            _log.Info(
+                "endpoint {0} ({1}) of network {2} was removed: its container stopped while Docker could not notify "
+                    + "meshnet",
+                record.Name,
+                network.Record.TextOf(record.Address),
+                network.Record.Name);
             _mesh.Gateway.Tell(new DisconnectGatewayBridge(endpoint.Id));
             _mesh.Driver.Tell(new RemoveLink(network.Id, endpoint.Id));
         }

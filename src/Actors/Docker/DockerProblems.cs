@@ -127,15 +127,6 @@ public static class DockerProblems
         Help = "The container cannot start as it is.",
     };
 
-    public static readonly ProblemType<string> Reconnected = new(
-        "container-reconnected",
-        Severity.Notice,
-        "container {container} referred to an old copy of a recreated network and was reconnected: it can be started",
-        Remedy.None)
-    {
-        Help = "Docker stores the id of each network with a container, and a recreated network has a new id.",
-    };
-
     public static readonly ProblemType<(string container, string error)> NotRevived = new(
         "container-not-revived", Severity.Notice, "container {container} may need to be running, but could not be started: {error}", Remedy.None)
     {
@@ -147,15 +138,6 @@ public static class DockerProblems
         "docker-check-failed", Severity.Notice, "{what}: {error}", Remedy.None)
     {
         Help = "Docker's state could not be compared with the mesh's. The daemon retries.",
-    };
-
-    public static readonly ProblemType<(string container, string address, string network)> EndpointRemoved = new(
-        "endpoint-cleaned-up",
-        Severity.Notice,
-        "endpoint {container} ({address}) of network {network} was removed: its container stopped while Docker could not notify meshnet",
-        Remedy.None)
-    {
-        Help = "The container's address and name are free again.",
     };
 
     public static readonly ProblemType<(string network, string reason)> NetworkDiscarded = new(

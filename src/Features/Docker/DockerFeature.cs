@@ -21,7 +21,7 @@ public static class DockerFeature
             DockerProblems.NetworkNotEvicted, DockerProblems.NetworkStray, DockerProblems.NetworkRedefined, DockerProblems.Ignored,
             DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference, DockerProblems.StaleSubnet,
             DockerProblems.NetworkLost, DockerProblems.PortsClosed,
-            DockerProblems.Reconnected, DockerProblems.NotRevived, DockerProblems.CheckFailed, DockerProblems.EndpointRemoved,
+            DockerProblems.NotRevived, DockerProblems.CheckFailed,
             DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),
         new ProblemFeature(

@@ -191,7 +191,7 @@ public sealed class ConnectionTests : EngineTestKit
 
         Advance(TimeSpan.FromSeconds(1));
         Assert.Contains(new RemoveLink(Demo, WebEndpoint), Asked);
-        Assert.Contains("endpoint web (10.50.0.2) of network demo was removed", Assert.Single(Notices), StringComparison.Ordinal);
+        Assert.Empty(Notices);
     }
 
     [Fact]

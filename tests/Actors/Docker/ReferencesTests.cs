@@ -129,7 +129,7 @@ public sealed class ReferencesTests : EngineTestKit
 
         Assert.Contains("reconnect a demo d", Engine.Calls);
         Assert.DoesNotContain("start a", Engine.Calls);
-        Assert.Contains(Notices, notice => notice.Contains("web") && notice.Contains("was reconnected"));
+        Assert.Empty(Notices);
     }
 
     [Fact]

@@ -245,7 +245,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         _dropped.Compare(id);
         if (step.IsReconnected)
         {
-            Context.Parent.Tell(new Notice(DockerProblems.Reconnected.Raise(name, name)));
+            _log.Info("container {0} referred to an old copy of a recreated network, and was reconnected", name);
             Context.Parent.Tell(new LookupWanted(id));
         }
         else if (step is { Error: { } error, Stale: [_, ..] })
