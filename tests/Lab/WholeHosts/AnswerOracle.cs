@@ -113,6 +113,13 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
                   select ($"{problem["Code"]}", $"{host.Name}: {problem["Message"]}"));
         }
 
+        // The problem outlasts a copy's stop, because the copy may come back.
+        bool isSplitReported = problems.RemoveAll(problem => problem.Code == "compose-data-split") > 0;
+        if (Projects.HasSplitData(world) && !isSplitReported)
+        {
+            return [new("status", "no host reports that a database has two copies", [])];
+        }
+
         if (problems.Count == 0 && (isBroken || world.Rival is not null))
         {
             return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];

@@ -29,6 +29,9 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     /// <summary>Its image has labels for ports, a service and a network, which must open nothing.</summary>
     public bool HasLooseImage { get; init; }
 
+    /// <summary>Its Compose project. Its service is its alias, or else its name.</summary>
+    public string? Project { get; init; }
+
     public string Sidecar => $"{Name}-sidecar";
 
     public string[] Names => HasSidecar ? [Name, Sidecar] : [Name];
@@ -94,9 +97,12 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
             .. Label("ingress", Ingress),
             .. Label("allow", Allowed),
             .. Label("egress", Egress is null ? [] : [Egress]),
+            .. Project is null ? [] : new[] { Compose("project", Project), Compose("service", Alias ?? Name) },
         ];
         return string.Join(' ', options);
     }
+
+    private static string Compose(string name, string value) => $"-l com.docker.compose.{name}={value}";
 
     private static string[] Label(string name, IEnumerable<object> entries) =>
         string.Join(',', entries) is { Length: > 0 } value ? [$"-l 'meshnet.{name}={value}'"] : [];

@@ -56,7 +56,18 @@ internal sealed class Generator
             plan = plan with { Incidents = [.. plan.Incidents, .. DrawIncident(plan.Steps()[^1].After)] };
         }
 
-        return plan;
+        // The last release lets a name lead to any project.
+        return upgraded.Length > 0 ? plan : WithProjects(plan);
+    }
+
+    private Plan WithProjects(Plan plan)
+    {
+        int[] hosts = [.. Topology.Members];
+        _random.Shuffle(hosts);
+        Container[] members = Projects.On(hosts, _meshNetworks[0]);
+        Container stopped = Pick(members[..3]);
+        Incident stop = new(IncidentKind.StopAndStart, stopped.Host, stopped.Name, _meshNetworks[0]);
+        return plan with { Containers = [.. plan.Containers, .. members], Incidents = [.. plan.Incidents, stop] };
     }
 
     /// <summary>Nothing if the drawn kind cannot happen. Each port makes a container more likely to be hit.</summary>

@@ -35,6 +35,19 @@ public sealed class GeneratorTests
         Assert.Contains(listed, EgressModel.RestrictsLookups);
     }
 
+    [Fact]
+    public void A_seed_of_CI_has_two_projects_and_a_write_to_the_wrong_database_is_final()
+    {
+        World world = WholeHostTests.SeedsOfCi.Select(seed => new World(Generator.Draw(seed).Containers))
+            .First(Projects.HasSplitData);
+
+        Probe write = Model.Probes(world).Single(one => ($"{one.Client}", one.Target) == ("shop-app2", "db"));
+
+        Assert.Null(write.Judge("shop-db2 10.0.0.2", null));
+        Assert.True(write.Judge("shop-db1 10.0.0.2", null)?.IsFinal);
+        Assert.True(write.Judge("wiki-db 10.0.0.2", null)?.IsFinal);
+    }
+
     [Theory]
     [InlineData(Topology.Rented, "shop 203.0.113.10", null)]
     [InlineData(Topology.Rented, "shop 240.0.0.1", false)]

@@ -153,6 +153,13 @@ internal static class Model
         IEnumerable<string?> names = world.Containers.SelectMany(one => new[] { one.Name, one.Alias });
         foreach (string name in names.OfType<string>().Distinct())
         {
+            if (name == Projects.Database && Projects.DatabasesOf(world, client.Container!) is { } own)
+            {
+                string[] running = [.. own.Where(one => one.IsRunning).Select(one => one.Name)];
+                yield return new(client, name, port, running) { Owners = running };
+                continue;
+            }
+
             ILookup<bool, string> byIsOpen = (
                 from server in world.Running
                 from network in server.Networks.Intersect(client.Container!.Networks)
@@ -161,7 +168,8 @@ internal static class Model
                 .ToLookup(found => found.IsOpen, found => found.Name);
             yield return new(client, name, port, [.. byIsOpen[true]])
             {
-                MayBeClosed = byIsOpen.Contains(false),
+                // The name may stay with a project's stopped database.
+                MayBeClosed = byIsOpen.Contains(false) || name == Projects.Database,
                 MayLag = true,
             };
         }
