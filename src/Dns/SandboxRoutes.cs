@@ -23,7 +23,9 @@ internal static class SandboxRoutes
             {
                 // The kernel prints an address as a 32-bit number in host byte order.
                 uint address = BinaryPrimitives.ReverseEndianness(destination);
-                found = Larger(found, mask == 0 ? SandboxReach.Outside : table.Holds(address) ? SandboxReach.Nothing : SandboxReach.Others);
+                bool isMesh = table.Holds(address) || MulticastRoutes.Has(Ipv4.ToAddress(address));
+                SandboxReach ofSubnet = isMesh ? SandboxReach.Nothing : SandboxReach.Others;
+                found = Larger(found, mask == 0 ? SandboxReach.Outside : ofSubnet);
             }
         }
 

@@ -229,8 +229,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
         {
             Sender.Tell(new LinkReady(endpoint, link.Name)
             {
-                HasMulticast = _plan!.Snoops,
-                HasNatGateway = _plan.HasNatGateway,
+                HasNatGateway = _plan!.HasNatGateway,
                 OtherSubnets = _plan.SubnetsBeside(link.Address),
                 Ipv6Gateway = _plan.Ipv6Gateway,
             });

@@ -128,17 +128,17 @@ internal sealed class JoinRequestActor(
                 {
                     Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ConnectGateway(view, created, prepared));
                 }
-                else if (prepared.HasMulticast || gateway is not null)
+                else if (_container.Networks is not null || gateway is not null)
                 {
                     Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => Answer(
                         created,
                         prepared,
-                        prepared.HasMulticast && IsFirst(view, created.Network, network => network.DriverOptions.Multicast),
+                        _container.Networks?.MulticastOn(created.Network, view) ?? [],
                         IsFirst(view, created.Network, network => network.Ipv6 is not null && network.DriverOptions.IsRouted) ? gateway : null));
                 }
                 else
                 {
-                    Answer(created, prepared, routesMulticast: false, gateway: null);
+                    Answer(created, prepared, multicast: [], gateway: null);
                 }
             });
 
@@ -149,7 +149,7 @@ internal sealed class JoinRequestActor(
     {
         SandboxJoined joined = new(prepared.InterfaceName, OwnGateway: false)
         {
-            RoutesMulticast = prepared.HasMulticast && IsFirst(view, created.Network, one => one.DriverOptions.Multicast),
+            Multicast = _container.Networks?.MulticastOn(created.Network, view) ?? [],
             OtherSubnets = prepared.OtherSubnets,
             Nat = NatEndpoint.Of(view, created, join.IsIpv6Off),
         };
@@ -171,11 +171,11 @@ internal sealed class JoinRequestActor(
         && network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self && endpoint.Record.ContainerId == _container.Id));
 
     /// <summary>Waits for docker_gwbridge, which Docker uses right after the reply, unless MeshNet provides egress.</summary>
-    private void Answer(EndpointBound created, LinkReady prepared, bool routesMulticast, IPAddress? gateway)
+    private void Answer(EndpointBound created, LinkReady prepared, ValueArray<IPNetwork> multicast, IPAddress? gateway)
     {
         SandboxJoined joined = new(prepared.InterfaceName, _options.OwnGateway)
         {
-            RoutesMulticast = routesMulticast,
+            Multicast = multicast,
             OtherSubnets = prepared.OtherSubnets,
             Ipv6Gateway = gateway,
         };
@@ -241,6 +241,7 @@ internal sealed class JoinRequestActor(
         {
             IsNameGenerated = EndpointNames.IsGenerated(attachment.ContainerName, container?.Labels ?? ImmutableSortedDictionary<string, string>.Empty),
             Labels = container?.Labels,
+            Networks = await StartingNetworks.FindAsync(engine, container, network),
             Allow = container is null
                 ? null
                 : EffectiveLabels.PolicyOf(container.Labels, NetworkPolicy.IsClosed(network.Options, network.Labels)),
@@ -268,6 +269,8 @@ internal sealed class JoinRequestActor(
         public ImmutableSortedDictionary<string, string>? Labels { get; init; }
 
         public bool IsNameGenerated { get; init; }
+
+        public StartingNetworks? Networks { get; init; }
 
         public ImmutableArray<AllowRule>? Allow { get; init; }
 

@@ -17,8 +17,8 @@ public sealed record JoinSandbox(
 /// <param name="OwnGateway">MeshNet provides egress, so Docker must not.</param>
 public sealed record SandboxJoined(string InterfaceName, bool OwnGateway)
 {
-    /// <summary>The sandbox's multicast route uses this network.</summary>
-    public bool RoutesMulticast { get; init; }
+    /// <summary>The sandbox's <see cref="MulticastRoutes"/>, if they lead to this network.</summary>
+    public ValueArray<IPNetwork> Multicast { get; init; }
 
     /// <summary>The on-link subnets other than that of the sandbox's own address.</summary>
     public ImmutableArray<Block> OtherSubnets { get; init; } = [];

@@ -14,9 +14,6 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
     /// <summary>For a sandbox in which the next <c>eth</c> name may be taken.</summary>
     private const string OtherInterfacePrefix = "mesh";
 
-    /// <summary>Without this route, multicast traffic would follow the default route and be lost.</summary>
-    private static readonly StaticRoute s_multicast = new("224.0.0.0/4", StaticRouteType.Connected, "");
-
     /// <summary>All global and unique local addresses. A default route would keep Docker from adding one for its own networks.</summary>
     private static readonly ImmutableArray<string> s_outside = ["2000::/3", "fc00::/7"];
 
@@ -157,7 +154,7 @@ public sealed partial class PluginHandler(IPluginCalls calls, FindForeign findFo
             StaticRoutes =
             [
                 .. joined.OtherSubnets.Select(subnet => new StaticRoute(subnet.ToString(), StaticRouteType.Connected, "")),
-                .. joined.RoutesMulticast ? [s_multicast] : Array.Empty<StaticRoute>(),
+                .. joined.Multicast.Select(prefix => new StaticRoute($"{prefix}", StaticRouteType.Connected, "")),
                 .. joined.Ipv6Gateway is { } gateway ? s_outside.Select(part => new StaticRoute(part, StaticRouteType.NextHop, $"{gateway}")) : [],
             ],
         };

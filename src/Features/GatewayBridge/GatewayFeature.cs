@@ -40,6 +40,9 @@ public static class GatewayFeature
         "egress-mtu",
         (_, _) => new EgressMtuActor(new EgressMtu(host.Gateway.Namespace).KeepAsync)));
 
+    public static readonly Feature Routes = new(host => FeatureActor.Of(
+        "container-routes", (_, _) => new ContainerRoutesActor(new ContainerRouter(host.Gateway))));
+
     public static readonly Feature Notices = new(host => FeatureActor.Of(
         "interface-notices", (_, _) => new InterfaceNoticesActor(new InterfaceReader(host.Gateway))));
 

@@ -9,6 +9,7 @@ namespace MeshNet.Linux.GatewayBridge;
 public static class GatewayObjects
 {
     private const string SingleInterface = "single-interface networks";
+    private const string SeveralGateways = "a single-interface network beside another gateway";
 
     private static readonly GatewayPlan s_plan = new(
         Block.Containing(Ipv4.ToUnit(Example.Address), 24), ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty);
@@ -25,6 +26,15 @@ public static class GatewayObjects
             OverlayGateway.GuardTable,
             SingleInterface,
             OverlayGateway.Guard([new(Example.Address, 24)])),
+        Table(KernelPlace.Container, SourceRoutes.Table, SeveralGateways, SourceRoutes.Body([])),
+        new(
+            KernelPlace.Container,
+            DeclaredKind.Routing,
+            $"table {RoutingTable.Sources} and up",
+            $"{SeveralGateways}, with rules")
+        {
+            RemoveRouting = (netlink, _) => SourceRoutes.Ensure(netlink, []),
+        },
         .. Chains(GatewayLinks.FullName, "the gateway bridge", OwnGatewayRules.Ipv6Table),
         .. Chains(EngineGatewayRules.Name, "hairpin NAT on docker_gwbridge", $"ip6 {EngineGatewayRules.Name}"),
         Table(KernelPlace.Host, OwnGatewayRules.Table, "the gateway bridge", OwnGatewayRules.Body(s_plan)).Required(),

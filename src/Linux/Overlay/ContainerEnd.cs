@@ -1,3 +1,4 @@
+using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
@@ -6,16 +7,14 @@ namespace MeshNet.Linux.Overlay;
 /// <summary>Configures the container's end of an endpoint's veth when Docker does not.</summary>
 internal static class ContainerEnd
 {
-    /// <summary>A container's multicast is routed to its first network that has multicast, not by its default route.</summary>
-    private static readonly IPNetwork s_multicast = new(IPAddress.Parse("224.0.0.0"), 4);
-
     /// <summary>Sets the link up and adds its missing addresses and routes.</summary>
     public static void Configure(
         OverlayPlan plan, OverlayLink endpoint, RoutingNetlink inside, string name, bool hasIpv6)
     {
         IEnumerable<IPNetwork> subnets = plan.SubnetsBeside(endpoint.Address).Select(subnet => subnet.ToNetwork());
-        IEnumerable<IPNetwork> wanted = plan.Snoops ? subnets.Append(s_multicast) : subnets;
-        IEnumerable<IPNetwork> routed = inside.Routes.List().Select(route => route.Destination);
+        IReadOnlyList<Route> present = inside.Routes.List();
+        IEnumerable<IPNetwork> wanted = subnets.Concat(ContainerMulticast.ForNewLink(inside, present, plan));
+        IEnumerable<IPNetwork> routed = present.Select(route => route.Destination);
         List<Route> routes = [.. wanted.Except(routed).Select(destination => new Route(destination))];
         if (hasIpv6 && plan.Ipv6Gateway is { } gateway)
         {

@@ -20,6 +20,11 @@ internal static class MulticastRules
     public static readonly string Body = $$"""
         {{Port("")}}
         {{Port(Tunnel)}}
+        # Snooping learns a new container's solicited-node group only after a delay, so these are sent to every port.
+        chain solicitations {
+            type filter hook prerouting priority filter; policy accept;
+            ip6 daddr ff02::1:ff00:0/104 ether daddr set ff:ff:ff:ff:ff:ff
+        }
         chain forward {
             type filter hook forward priority filter; policy accept;
             oifname "{{OverlayNames.Vxlan}}" goto elsewhere

@@ -55,9 +55,6 @@ public sealed record AttachLink(NetworkId Network, OverlayLink Link, int Process
 /// <param name="InterfaceName">The name of the container's end while in the host's namespace: Docker's <c>SrcName</c>.</param>
 public sealed record LinkReady(EndpointId Endpoint, string InterfaceName)
 {
-    /// <summary>The network has multicast.</summary>
-    public bool HasMulticast { get; init; }
-
     /// <inheritdoc cref="NetworkRecord.HasNatGateway"/>
     public bool HasNatGateway { get; init; }
 

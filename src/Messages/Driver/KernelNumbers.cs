@@ -117,6 +117,9 @@ public static class HookPriority
 
     /// <summary>A packet for an exit host is dropped if it has not been routed there.</summary>
     public const string ExitGuard = "403";
+
+    /// <summary>In a container: a packet is routed by its source once every other rule has chosen its route.</summary>
+    public const string SourceRouting = "404";
 }
 
 /// <summary>MeshNet's packet and conntrack marks. In the host's namespace, a packet mark is a single bit.</summary>
@@ -191,6 +194,7 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     public static readonly FieldRange ForwardedQuery = new(Mark, FirewallMark.ForwardedQuery) { Place = Container };
     public static readonly FieldRange ForwardedQueryConnection = ForwardedQuery with { Field = ConnectionMark };
     public static readonly FieldRange IngressReply = new(Mark, RoutingTable.IngressReplies) { Place = Container };
+    public static readonly FieldRange Source = new(Mark, RoutingTable.Sources, 0xffff_ff00) { Place = Container };
 
     private const string Priority = "meta priority";
     private const string Mark = "meta mark";
@@ -245,6 +249,11 @@ public static class RoutingTable
 
     /// <summary>In a container: the replies to ingress clients. The packet mark of the same value selects it.</summary>
     public const uint IngressReplies = NarrowPaths + 2;
+
+    /// <summary>In a container: the first of the tables for its source addresses, each with a mark.</summary>
+    public const uint Sources = 0x6d65_7400;
+
+    public const int SourcesMax = 256;
 
     /// <summary>In the tunnel's namespace: VXLAN to relayed hosts.</summary>
     public const uint Relayed = 100;

@@ -28,6 +28,7 @@ public static class FeatureList
         DriverFeature.Overlays,
         GatewayFeature.Egress,
         GatewayFeature.Mtu,
+        GatewayFeature.Routes,
         GatewayFeature.Notices,
         DockerFeature.Containers,
         DnsFeature.Names,

@@ -9,22 +9,6 @@ namespace MeshNet.Actors.Tests.Plugin;
 public sealed class PluginJoinTests : PluginTestKit
 {
     [Fact]
-    public void Multicast_is_routed_to_the_first_network_that_has_it()
-    {
-        MakeInside();
-        Attach(containerId: Web);
-        Answers[typeof(PrepareLink)] = _ => new LinkReady(Endpoint, "mn1") { HasMulticast = true };
-        Ask(Join);
-        Assert.True(ExpectMsg<SandboxJoined>().RoutesMulticast);
-
-        NetworkId other = Mesh.Net(8);
-        NetworkView media = Mesh.Network(other, "media");
-        View = View.With(media with { Record = media.Record with { Options = Mesh.Labels(("multicast", "true")) } }).WithEndpoint(other, new EndpointId(8), Web, "web");
-        Ask(Join);
-        Assert.False(ExpectMsg<SandboxJoined>().RoutesMulticast);
-    }
-
-    [Fact]
     public void A_routed_network_is_the_way_out_by_IPv6()
     {
         IPAddress gateway = IPAddress.Parse("fd00::1");

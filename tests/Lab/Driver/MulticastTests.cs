@@ -44,6 +44,91 @@ public sealed class MulticastTests(DockerLab lab) : LabTest(lab)
         await Reaches(mode, 0, 0);
     }
 
+    [Fact]
+    public async Task Containers_of_one_host_hear_each_other_without_an_option()
+    {
+        await CreateNetworkEverywhere("demo");
+        await CreateNetworkEverywhere("other");
+        await Node1.RunIdle("plugged", "--network", "demo", "--cap-add", "NET_ADMIN");
+        await Node1.RunIdle("labelled", "--network", "none", "--label", "meshnet.network=demo");
+        await Node1.RunIdle("stranger", "--network", "other");
+        await Eventually.Prints("it is attached", () => Node1.In("plugged", "ping", "-c1", "labelled"), _ => true);
+        using Socket plugged = await Listen(Node1, "plugged");
+        using Socket labelled = await Listen(Node1, "labelled");
+        using Socket stranger = await Listen(Node1, "stranger");
+
+        foreach (IPAddress all in new[] { s_group, IPAddress.Broadcast })
+        {
+            await Hears(plugged, "labelled", all);
+            await Hears(labelled, "plugged", all);
+        }
+
+        Assert.Equal(0, Heard(stranger));
+        Assert.True((await Node1.In("plugged", "ip", "route", "add", "224.0.0.0/4", "dev", "eth0")).Ok);
+    }
+
+    [Fact]
+    public async Task A_macvlan_keeps_multicast_for_as_long_as_it_is_connected()
+    {
+        await CreateNetworkEverywhere("demo", "-o", "multicast=true");
+        string[] macvlan = ["-d", "macvlan", "-o", "parent=eth0", "--subnet", "192.168.78.0/24"];
+        _ = (await Node1.Docker(["network", "create", .. macvlan, "lan"])).Output;
+        await Node1.RunIdle("player", "--network", "demo");
+        await Node1.RunIdle("device", "--network", "lan");
+        _ = (await Node1.Docker("create", "--name", "hub", "--network", "demo", "lab", "sleep", "1000")).Output;
+        _ = (await Node1.Docker("network", "connect", "lan", "hub")).Output;
+        _ = (await Node1.Docker("start", "hub")).Output;
+        using Socket player = await Listen(Node1, "player");
+        using Socket device = await Listen(Node1, "device");
+
+        await Hears(device, "hub", s_group);
+        _ = (await Node1.Docker("network", "disconnect", "lan", "hub")).Output;
+        await Hears(player, "hub", IPAddress.Broadcast);
+        _ = (await Node1.Docker("network", "connect", "lan", "hub")).Output;
+        await Hears(device, "hub", s_group);
+    }
+
+    [Fact]
+    public async Task Ipv6_answers_before_any_group_is_reported_and_only_a_real_address_has_a_record()
+    {
+        await CreateNetworkEverywhere("demo", "--ipv6", "-o", "multicast=true");
+        await Node1.RunIdle("asker", "--network", "demo");
+        await Node1.RunIdle("new", "--network", "demo");
+        await Node1.RunIdle("off", "--network", "demo", "--sysctl", "net.ipv6.conf.lo.disable_ipv6=1");
+        string address = (await Node1.In("asker", "dig", "+short", "AAAA", "new")).Output;
+        string group = $"ff02::1:ff00:{address.Split(':')[^1]}";
+
+        // For its first ten seconds, the bridge would flood all groups anyway.
+        _ = (await Node1.InOverlay("demo", $$"""
+            set -e
+            ip link set mnbr0 type bridge mcast_query_response_interval 1
+            ip link set mnbr0 type bridge mcast_querier 0
+            nft 'add table bridge deaf; add chain bridge deaf in { type filter hook prerouting priority 0; }'
+            nft add rule bridge deaf in icmpv6 type '{ mld-listener-report, mld2-listener-report }' drop
+            ip link set mnbr0 type bridge mcast_querier 1
+            bridge mdb | awk '$6 == "{{group}}" { system("bridge mdb del " $0) }'
+            """)).Output;
+
+        Assert.True((await Node1.In("asker", "ping", "-c1", "-W1", address)).Ok);
+        await Eventually.Prints("no record", () => Node1.In("asker", "dig", "+short", "AAAA", "off"), all => all == "");
+        _ = (await Node1.Docker("rm", "-f", "off")).Output;
+    }
+
+    private async Task Hears(Socket listener, string sender, IPAddress destination)
+    {
+        using Socket socket = await NamespaceSocket.OpenUdp(await Node1.NetworkNamespaceOf(sender));
+        socket.EnableBroadcast = true;
+        _ = Heard(listener);
+        await Eventually.Becomes(
+            $"what {sender} sends to {destination} arrives",
+            () =>
+            {
+                socket.SendTo([1], new IPEndPoint(destination, Port));
+                return Task.FromResult(Heard(listener));
+            },
+            heard => heard > 0);
+    }
+
     /// <summary>Sends to the group until the other two hosts get as many packets as they should, and no more.</summary>
     private async Task Reaches(string mode, int second, int third)
     {

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Lab.Tests.Nat;
 
 namespace MeshNet.Lab.Tests;
@@ -162,19 +163,38 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
 
     /// <summary>Docker gives the default route to the network whose name sorts first.</summary>
     [Fact]
-    public async Task A_packet_of_a_flow_from_before_the_default_route_moved_is_no_fault_of_the_host()
+    public async Task A_connection_survives_when_the_default_route_moves_and_a_tunnel_keeps_its_traffic()
     {
         await Create("zfirst");
-        await Create("asecond");
+        await Create("msecond");
+        await Shell(Edge, "docker network create abridge");
         await Serve(Edge, "mover", "--network", "zfirst");
+        Afterwards(() => Nat[Edge].Exec("sh", "-c", "docker rm -f mover; docker network rm abridge"));
+        string inside = await Nat[Edge].NetworkNamespaceOf("mover");
         string former = await Nat[Edge].AddressOf("mover", "zfirst");
-        _ = await Shell(Edge, "docker network connect asecond mover");
+        foreach (string network in new[] { "msecond", "abridge" })
+        {
+            using Socket open = await NamespaceSocket.OpenTcp(inside);
+            await open.ConnectAsync(IPAddress.Parse("203.0.113.10"), 80);
+            await Shell(Edge, $"docker network connect {network} mover");
+            string source = await Nat[Edge].AddressOf("mover", network);
+            await Shows(Edge, "docker exec mover ip route get 203.0.113.10", source);
 
-        Assert.False((await Nat[Edge].In("mover", "ping", "-c1", "-W1", "-I", former, "203.0.113.10")).Ok);
-        _ = await Shows(Edge, "meshnet status", "has moved its default route");
-        Assert.Equal(Nat[Edge].Address, await Shell(Edge, $"docker exec mover {Whoami}"));
-        CommandResult check = await Nat[Edge].MeshNet("status", "--check");
-        Assert.True(check.Ok, check.Stdout);
+            await open.SendAsync("GET /cgi-bin/address HTTP/1.0\r\n\r\n"u8.ToArray());
+
+            using StreamReader reply = new(new NetworkStream(open));
+            string page = await reply.ReadToEndAsync().WaitAsync(NatLab.Timeout);
+            Assert.Contains(Nat[Edge].Address, page, StringComparison.Ordinal);
+            Assert.Equal(Nat[Edge].Address, await Shell(Edge, $"docker exec mover {Whoami}"));
+        }
+
+        string[] ping = ["ping", "-c1", "-W2", "-I", former, "203.0.113.10"];
+        Assert.True((await Nat[Edge].In("mover", ping)).Ok);
+        string ip = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' mover) ip";
+        await Shell(Edge, $"{ip} link add tunnel up type bridge; {ip} route add 128.0.0.0/1 dev tunnel");
+        Assert.False((await Nat[Edge].In("mover", ping)).Ok);
+        await Shell(Edge, $"{ip} link delete tunnel; {ip} route delete default");
+        Assert.False((await Nat[Edge].In("mover", ping)).Ok);
     }
 
     private Task Create(string name, params string[] options) =>

@@ -120,7 +120,11 @@ public sealed class PluginHandlerTests : PluginHandlerTest
     [Fact]
     public async Task A_containers_link_leads_to_the_networks_other_subnets()
     {
-        _calls.Answer(new SandboxJoined("mn0", OwnGateway: false) { OtherSubnets = [new(0x0A3C0000, 24)], RoutesMulticast = true });
+        _calls.Answer(new SandboxJoined("mn0", OwnGateway: false)
+        {
+            OtherSubnets = [new(0x0A3C0000, 24)],
+            Multicast = [IPNetwork.Parse("224.0.0.0/4")],
+        });
         JoinEndpointResponse joined = await _handler.JoinAsync(
             new() { NetworkId = EngineNetwork, EndpointId = new string('e', 64), SandboxKey = "/run/docker/netns/1" }, None);
         Assert.Equal(

@@ -36,6 +36,11 @@ public static class EndpointDescription
 
             DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), [.. endpoint.Aliases, .. services]);
             described = described with { IsJob = ComposeJob.IsJobOn(container, endpoint), Allow = PolicyOn(network) };
+            if (LacksIpv6(endpoint, view.Networks.GetValueOrDefault(network)?.Record))
+            {
+                described = described with { Labels = labels.With(ContainerLabels.Ipv6Off, "true") };
+            }
+
             if (!Agrees(view, network, described))
             {
                 yield return described;
@@ -86,6 +91,10 @@ public static class EndpointDescription
             .Where(alias => alias.Length > 0 && !NameComparer.AreOne(alias, containerName))
             .Distinct(NameComparer.Instance),
     ];
+
+    /// <summary>Several sysctls make Docker leave the address out, so its own report decides.</summary>
+    private static bool LacksIpv6(EngineEndpoint endpoint, NetworkRecord? network) =>
+        network?.Ipv6 is not null && endpoint is { Address.Length: > 0, Ipv6Address: "" };
 
     private static EndpointKind KindOf(NetworkView network, DescribeEndpoint described) =>
         described.IsJob ? EndpointKind.Job : EndpointNames.KindOf(network, described.IsNameGenerated);
