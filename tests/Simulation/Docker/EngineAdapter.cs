@@ -34,8 +34,19 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         return await Answer(() => engine.Containers.TryGetValue(id, out Container? container) ? Details(container) : null);
     }
 
-    public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
-        engine.IsUp && engine.Containers.TryGetValue(id, out Container? container) ? engine.StartAsync(container) : Task.CompletedTask;
+    public async Task StartContainerAsync(string id, CancellationToken cancellationToken)
+    {
+        if (!engine.IsUp || !engine.Containers.TryGetValue(id, out Container? container))
+        {
+            return;
+        }
+
+        await engine.StartAsync(container);
+        if (container is { IsRunning: false, StartError: { Length: > 0 } error })
+        {
+            throw new EngineException(EngineFault.Refused, error);
+        }
+    }
 
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) =>
         Answer(() =>
