@@ -10,8 +10,9 @@ public static class DataCopies
     public static string? ServiceOf(EndpointView endpoint) => endpoint.Record.Labels.Find(ContainerLabels.LocalData);
 
     /// <param name="endpoints">Those of one service, or of one name.</param>
+    /// <param name="name">The name that was looked up, if any. A copy that does not have it is left out.</param>
     /// <returns>The hosts with a copy, the oldest first.</returns>
-    public static NodeId[] HostsOf(NetworkView network, IEnumerable<EndpointView> endpoints)
+    public static NodeId[] HostsOf(NetworkView network, IEnumerable<EndpointView> endpoints, string? name = null)
     {
         ILookup<string?, EndpointView> byService = endpoints.ToLookup(ServiceOf);
         SortedDictionary<NodeId, ulong> ages = [];
@@ -31,12 +32,14 @@ public static class DataCopies
         // A container that is known to run without data shows that its host has no copy.
         NodeId[] without =
             [.. byService[null].Where(one => one.Record.Health != EndpointHealth.Joining).Select(one => one.Owner)];
+        bool isCommon = name is null || endpoints.Any(endpoint => IsGenerated(name, endpoint, network));
         foreach ((NodeId host, NetworkUse use) in network.Uses)
         {
             ComposeService? copy = use.Services
                 .Where(one => one is { Bridge: "", HasSeparateData: false } && byService.Contains(one.Title))
                 .MinBy(one => one.Since);
-            if (copy is not null && (ages.ContainsKey(host) || !without.Contains(host)))
+            bool mayReturn = copy is not null && !without.Contains(host) && (isCommon || Has(copy, name!));
+            if (copy is not null && (ages.ContainsKey(host) || mayReturn))
             {
                 ages[host] = copy.Since;
             }
@@ -46,11 +49,19 @@ public static class DataCopies
     }
 
     /// <summary>The client's own host if that has a copy, else the oldest. Null without a second copy.</summary>
-    public static NodeId? HostFor(NodeId client, NetworkView network, IEnumerable<EndpointView> endpoints) =>
-        HostsOf(network, endpoints) switch
+    public static NodeId? HostFor(
+        NodeId client, NetworkView network, IEnumerable<EndpointView> endpoints, string? name = null) =>
+        HostsOf(network, endpoints, name) switch
         {
             { Length: < 2 } => null,
             var hosts when hosts.Contains(client) => client,
             var hosts => hosts[0],
         };
+
+    private static bool Has(ComposeService service, string name) => service.Names.Contains(name, NameComparer.Instance);
+
+    /// <summary>Hosts list a service's names without those that Compose makes, which are the same everywhere.</summary>
+    private static bool IsGenerated(string name, EndpointView endpoint, NetworkView network) =>
+        NameComparer.AreOne(name, endpoint.Record.Name)
+        && network.Uses.GetValueOrDefault(endpoint.Owner)?.Services.Any(service => Has(service, name)) != true;
 }

@@ -190,7 +190,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     }
 
     /// <summary>If they keep data on several hosts, those on the host that this client must use.</summary>
-    public NamedEndpoints OfOneCopy(NodeId client, NetworkView network)
+    public NamedEndpoints OfOneCopy(NameText name, NodeId client, NetworkView network)
     {
         if (!Answer.KeepData)
         {
@@ -200,7 +200,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
         Copy? copy = _copy;
         if (copy is null || copy.Client != client || !ReferenceEquals(copy.Uses, network.Uses))
         {
-            copy = new(client, network.Uses, DataCopies.HostFor(client, network, endpoints));
+            copy = new(client, network.Uses, DataCopies.HostFor(client, network, endpoints, $"{name}"));
             _copy = copy;
         }
 

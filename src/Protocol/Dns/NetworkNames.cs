@@ -113,7 +113,7 @@ public sealed class NetworkNames
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
         .. from named in _view.NamedAddresses.DistinctBy(one => one.Address)
-           let containers = _index.Value[NameComparer.Fold(named.Name)].OfOneCopy(_hosts.Self, _view).Addresses
+           let containers = OfOneCopy(NameComparer.Fold(named.Name), project: null).Addresses
            where !containers.IsEmpty && IsVacant(named.Address)
            orderby named.Address
            select new VirtualIp(named.Address, containers),
@@ -184,7 +184,10 @@ public sealed class NetworkNames
 
     private NamedEndpoints SelectPlain(NameText name, string? project) => IsList(name)
         ? Named(name[AllOf.Length..], project)
-        : Named(name, project).OfOneCopy(_hosts.Self, _view);
+        : OfOneCopy(name, project);
+
+    private NamedEndpoints OfOneCopy(NameText name, string? project) =>
+        Named(name, project).OfOneCopy(name, _hosts.Self, _view);
 
     private NamedEndpoints Select(NameText name, string? project)
     {
@@ -194,7 +197,7 @@ public sealed class NetworkNames
         }
 
         if (name.Span.StartsWith(Nearest, StringComparison.Ordinal)
-            && Named(name[Nearest.Length..], project).OfOneCopy(_hosts.Self, _view) is { Addresses.IsEmpty: false } all)
+            && OfOneCopy(name[Nearest.Length..], project) is { Addresses.IsEmpty: false } all)
         {
             return all.Nearest(_hosts);
         }

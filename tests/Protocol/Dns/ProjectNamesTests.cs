@@ -90,6 +90,18 @@ public sealed class ProjectNamesTests
         Assert.Equal(answer, Ask(Table(proxy, self: client)));
     }
 
+    [Theory]
+    [InlineData("primary", "2")]
+    [InlineData("c2", "Unknown")]
+    public void A_name_that_only_another_copy_has_leads_there_unless_Compose_made_it(string name, string answer)
+    {
+        EndpointView other = Copy(2);
+        other = other with { Record = other.Record with { Aliases = ["db", "primary"] } };
+        NetworkView proxy = Proxy([other], (1, s_db), (2, s_db with { Aliases = ["primary"] }));
+
+        Assert.Equal(answer, Ask(Table(proxy), name));
+    }
+
     [Fact]
     public void A_virtual_ip_leads_to_one_copy()
     {
