@@ -6,6 +6,9 @@ namespace MeshNet.Linux.Containers;
 /// <summary>A container's own network namespace, seen from outside.</summary>
 public sealed class ContainerSide : IDisposable
 {
+    /// <summary>Of our routes. Docker's have metric 0, and it fails a container's start if one exists.</summary>
+    internal const uint RouteMetric = 100;
+
     private const int InterfacesMax = 256;
 
     private ContainerSide(NetworkNamespace @namespace)

@@ -9,9 +9,6 @@ namespace MeshNet.Linux.GatewayBridge;
 /// <summary>Connects one container to the gateway bridge: gives it a veth, addresses and default routes.</summary>
 public static class GatewayContainer
 {
-    /// <summary>Docker adds a bridge's default route with metric 0, and fails the container's start if such a route exists.</summary>
-    internal const uint DefaultRouteMetric = 100;
-
     /// <param name="port">Our end of its veth, if there is one.</param>
     public static void Ensure(
         GatewayDevices devices, GatewayPlan plan, GatewayLease lease, InterfaceLease kind, int bridge, Link? port,
@@ -57,7 +54,7 @@ public static class GatewayContainer
         Route outside = new(new(IPAddress.Any, 0))
         {
             Gateway = Ipv4.ToAddress(plan.Gateway),
-            Metric = DefaultRouteMetric,
+            Metric = ContainerSide.RouteMetric,
         };
         Route[] defaults = [.. container.Netlink.Routes.List().Where(one => one.Destination == outside.Destination)];
         PlannedLink link = new(inside.Name)

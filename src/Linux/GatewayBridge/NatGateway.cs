@@ -86,7 +86,7 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         {
             using ContainerSide container = ContainerSide.Open(lease.ProcessId);
             Route route =
-                new(new(IPAddress.Any, 0)) { Gateway = gateway, Metric = GatewayContainer.DefaultRouteMetric };
+                new(new(IPAddress.Any, 0)) { Gateway = gateway, Metric = ContainerSide.RouteMetric };
             PlanDiffer.Apply(container.Netlink, result, new() { Routes = [route] });
             return true;
         });

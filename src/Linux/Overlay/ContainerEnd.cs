@@ -1,4 +1,4 @@
-using MeshNet.Linux.GatewayBridge;
+using MeshNet.Linux.Containers;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 

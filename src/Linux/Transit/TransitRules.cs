@@ -51,12 +51,7 @@ public static class TransitRules
     {
         string ip = family.Keyword;
         string toThisHost = $"{ip} daddr {family.Of(plan.Address)}";
-        IEnumerable<string> returnPaths =
-            from peer in plan.PeersAndEdges
-            from zone in new[] { peer.Zone, peer.EdgeZone }
-            where zone is not null
-            select $"{zone} : {family.ReturnPathTo(peer)}";
-        string toPeer = $"{ip} daddr set ct original zone map {{ {string.Join(", ", returnPaths)} }}";
+        string toPeer = $"{ip} daddr set ct original zone {ReturnPaths(plan, family)}";
         return $$"""
             chain zones {
                 type filter hook prerouting priority raw; policy accept;
@@ -171,6 +166,16 @@ public static class TransitRules
                 {{FirewallMark.IsTransitConnection}} ct direction reply {{toPeer}}
             }
             """;
+    }
+
+    private static string ReturnPaths(TransitPlan plan, TransitAddresses family)
+    {
+        IEnumerable<string> byZone =
+            from peer in plan.PeersAndEdges
+            from zone in new[] { peer.Zone, peer.EdgeZone }
+            where zone is not null
+            select $"{zone} : {family.ReturnPathTo(peer)}";
+        return $"map {{ {string.Join(", ", byZone)} }}";
     }
 
     private static MacAddress MacOf(TransitPeer peer) => TransitPlan.MacOf(peer.Address);

@@ -50,7 +50,7 @@ public sealed class Networks_in_use_stay
         NetworkId idle = _cluster.MakeNetwork(0, "idle", traits: traits);
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
-        _cluster.Ask<object>(host, new UnbindNetwork($"engine-{host}-idle") { IsPrune = true });
+        _cluster.Ask(host, new UnbindNetwork($"engine-{host}-idle") { IsPrune = true });
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
         Assert.Equal(isRemoved, _cluster.Machine(2).View.Networks.GetValueOrDefault(idle) is null or { Closing: true });

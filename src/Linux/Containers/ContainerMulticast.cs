@@ -2,31 +2,23 @@ using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
 
-namespace MeshNet.Linux.GatewayBridge;
+namespace MeshNet.Linux.Containers;
 
 /// <summary>Keeps the <see cref="MulticastRoutes"/> of a container on the network that should have them.</summary>
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public static class ContainerMulticast
 {
-    /// <summary>Docker adds the same routes with metric 0, and fails the container's start if one exists.</summary>
-    private const uint Metric = GatewayContainer.DefaultRouteMetric;
-
     public static void Ensure(RoutingNetlink inside, IReadOnlyList<NetworkRecord> networks, ForeignGateway gateway)
     {
         IReadOnlyList<InterfaceAddress> addresses = inside.Addresses.List();
         NetworkRecord? chosen = MulticastRoutes.Choose(networks, gateway);
         (int? Link, IPNetwork Prefix)[] wanted = chosen is null ? [] : [.. PossibleRoutes(chosen)];
         HashSet<(int?, IPNetwork)> unwanted = [.. networks.SelectMany(PossibleRoutes).Except(wanted)];
-        IReadOnlyList<Route> present = inside.Routes.List();
         IEnumerable<Route> missing =
-            from one in wanted.Except(present.Select(KeyOf))
-            select new Route(one.Item2) { LinkIndex = one.Item1, Metric = Metric };
-        foreach (Route stale in present.Where(route => unwanted.Contains(KeyOf(route))))
-        {
-            inside.Routes.Delete(stale);
-        }
-
-        PlanDiffer.Apply(inside, new(), new() { Routes = [.. missing] });
+            from one in wanted.Except(inside.Routes.List().Select(KeyOf))
+            select new Route(one.Item2) { LinkIndex = one.Item1, Metric = ContainerSide.RouteMetric };
+        NamespacePlan plan = new() { Routes = [.. missing], PrunesRoute = route => unwanted.Contains(KeyOf(route)) };
+        PlanDiffer.Apply(inside, new(), plan);
 
         IEnumerable<(int?, IPNetwork)> PossibleRoutes(NetworkRecord network) =>
             from own in addresses
@@ -46,7 +38,8 @@ public static class ContainerMulticast
         }
 
         int? foreign = present
-            .FirstOrDefault(route => route.Destination == new IPNetwork(IPAddress.Any, 0) && route.Metric != Metric)
+            .Where(route => route.Destination == new IPNetwork(IPAddress.Any, 0))
+            .FirstOrDefault(route => route.Metric != ContainerSide.RouteMetric)
             ?.LinkIndex;
         ForeignGateway gateway = (foreign is { } index ? inside.Links.Find(index)?.Kind : null) switch
         {
