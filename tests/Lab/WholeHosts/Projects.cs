@@ -2,7 +2,7 @@ namespace MeshNet.Lab.Tests.WholeHosts;
 
 /// <summary>
 /// Two Compose projects on one network that both have a service <c>db</c> with a volume. The shop runs on two hosts.
-/// Whichever database answers a client would have stored its write: docs/concepts/dns.md.
+/// Whichever database answers a client would have stored its write: docs/guides/dns.md.
 /// </summary>
 internal static class Projects
 {
