@@ -39,6 +39,9 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     /// <summary>Docker's own NAT and proxy serve its published ports, on a bridge or on docker_gwbridge.</summary>
     public bool HasDockersNat => !IsLabelled && Networks.Any(network => network.Shape != Shape.OneInterface);
 
+    /// <summary>Docker 20.10 cannot import an image with a stop signal.</summary>
+    private string Lifetime => $"--restart {Restart} --stop-signal KILL";
+
     /// <summary>From a UDP port that is published under its own number, the server calls its peer first.</summary>
     public bool CallsPeerFrom(int port) => Published.Contains(new(new(port, "udp"), port));
 
@@ -53,7 +56,7 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
         string verb = further.Length == 0 ? "run -d" : "create";
         string image = HasLooseImage ? "-l meshnet.trust-image=false loose" : "who";
         yield return Docker(
-            $"{verb} --name {Name} --restart {Restart} -v /data {Options()} {image} {Name} {Listeners()}");
+            $"{verb} --name {Name} {Lifetime} -v /data {Options()} {image} {Name} {Listeners()}");
         foreach (Network network in further)
         {
             yield return Docker($"network connect {network.Name} {Name}");
@@ -66,7 +69,7 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
 
         if (HasSidecar)
         {
-            string options = $"--restart {Restart} --network container:{Name}";
+            string options = $"{Lifetime} --network container:{Name}";
             yield return Docker($"run -d --name {Sidecar} {options} who {Sidecar} {SidecarPort}");
         }
     }

@@ -60,17 +60,20 @@ internal sealed record Failure(Plan Plan, Step[] Played, Finding[] Findings)
     private IEnumerable<Plan> SmallerPlans()
     {
         Plan played = Enumerable.Range(0, Plan.Incidents.Length + 1)
-            .Select(count => Plan with { Incidents = Plan.Incidents[..count] })
-            .First(plan => plan.Steps().Count >= Played.Length);
-        Incident[] last = [.. played.Incidents.TakeLast(1)];
+            .Select(count => Plan with { Incidents = Plan.Incidents[..count], Import = null })
+            .FirstOrDefault(plan => plan.Steps().Count >= Played.Length, Plan);
+        Incident[] last = played.Import is null ? [.. played.Incidents.TakeLast(1)] : [];
+        Plan bare = played with { Upgraded = [], Incidents = last };
         Container[] named = [.. Plan.Containers.Where(one => one.Names.Intersect(Findings[0].Involved).Any())];
         Container[] related = [.. Plan.Containers.Where(one => named.Contains(one)
+            || one.Networks.Any(network => network == played.Import?.Bridge)
             || last.Any(incident => incident.Container == one.Name)
             || one.Published.Concat(one.Ingress).Any(mapping => mapping.Port == Findings[0].Probe?.Port))];
-        yield return new(named, [], last);
-        yield return new(related, [], last);
+        yield return bare with { Containers = named };
+        yield return bare with { Containers = related };
         yield return played with { Containers = related };
-        yield return new([.. Plan.Containers.Where(one => named.Any(other => other.Host == one.Host))], [], last);
+        IEnumerable<Container> neighbours = Plan.Containers.Where(one => named.Any(other => other.Host == one.Host));
+        yield return bare with { Containers = [.. neighbours] };
         Container[] others = [.. Plan.Containers.Except(named)];
         for (int size = (others.Length + 1) / 2; size > 0; size /= 2)
         {

@@ -57,7 +57,8 @@ internal sealed class Generator
         }
 
         // The last release lets a name lead to any project.
-        return upgraded.Length > 0 ? plan : WithProjects(plan);
+        plan = upgraded.Length > 0 ? plan : WithProjects(plan);
+        return plan with { Import = DrawImport(plan.Steps()[^1].After) };
     }
 
     private Plan WithProjects(Plan plan)
@@ -68,6 +69,18 @@ internal sealed class Generator
         Container stopped = Pick(members[..3]);
         Incident stop = new(IncidentKind.StopAndStart, stopped.Host, stopped.Name, _meshNetworks[0]);
         return plan with { Containers = [.. plan.Containers, .. members], Incidents = [.. plan.Incidents, stop] };
+    }
+
+    private BridgeImport? DrawImport(World world)
+    {
+        Interruption interruption = Pick(Enum.GetValues<Interruption>());
+        int moment = _random.Next(BridgeImport.Moments.Length);
+        BridgeImport[] possible =
+        [
+            .. Topology.Members.Select(host => new BridgeImport(BridgeOf(host), interruption, moment))
+                .Where(import => import.StepsIn(world).Length > 0),
+        ];
+        return possible.Length > 0 && Chance(40) ? Pick(possible) : null;
     }
 
     /// <summary>Nothing if the drawn kind cannot happen. Each port makes a container more likely to be hit.</summary>

@@ -68,7 +68,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
     /// Docker's NAT keeps the UDP flow that a stopped container began, so its peer reaches the old address and whoever
     /// has it now. That happens without MeshNet too. The subnets are those of the bridges and of docker_gwbridge.
     /// </summary>
-    private static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> stopped) =>
+    public static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> stopped) =>
         from one in stopped
         where one.HasDockersNat && Topology.PortNumbers.Any(one.CallsPeerFrom)
         group one by one.Host into host

@@ -3,6 +3,9 @@ namespace MeshNet.Lab.Tests.WholeHosts;
 /// <param name="Upgraded">The hosts that start their containers under the last release, and are then upgraded.</param>
 internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] Incidents)
 {
+    /// <summary>What follows the incidents; null for nothing.</summary>
+    public BridgeImport? Import { get; init; }
+
     public List<Step> Steps()
     {
         World first = new(Containers);
@@ -20,6 +23,7 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
             steps.AddRange(incident.StepsIn(steps[^1].After));
         }
 
+        steps.AddRange(Import?.StepsIn(steps[^1].After) ?? []);
         return steps;
     }
 

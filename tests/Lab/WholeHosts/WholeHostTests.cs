@@ -17,7 +17,9 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
     [MemberData(nameof(Seeds))]
     public async Task The_right_container_answers_after_every_event(int seed)
     {
-        if (await runner.Play(Generator.Draw(seed)) is not { } failure)
+        // CI has no time for the import, and runs BridgeImportTests instead.
+        Plan plan = Generator.Draw(seed);
+        if (await runner.Play(Setting("HOST_SEEDS") is null ? plan with { Import = null } : plan) is not { } failure)
         {
             return;
         }
