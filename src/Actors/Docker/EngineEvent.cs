@@ -11,6 +11,9 @@ public sealed record EngineEvent(
     /// <summary>The signal number of a <see cref="EngineEventKind.ContainerSignalled"/> event.</summary>
     public int Signal { get; init; }
 
+    /// <summary>Of a <see cref="EngineEventKind.ContainerDied"/> event.</summary>
+    public int ExitCode { get; init; }
+
     /// <summary>The event's network is docker_gwbridge.</summary>
     public bool IsOfGateway { get; init; }
 }

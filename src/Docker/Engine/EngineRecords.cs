@@ -44,7 +44,11 @@ internal static class EngineRecords
             {
                 IsOfGateway = attributes.GetValueOrDefault("name") == EngineGateway.NetworkName,
             }
-            : new(kind, "", "", id, happened.TimeNano ?? 0) { Signal = StopSignal.Parse(attributes.GetValueOrDefault("signal", "0")) };
+            : new(kind, "", "", id, happened.TimeNano ?? 0)
+            {
+                Signal = StopSignal.Parse(attributes.GetValueOrDefault("signal", "0")),
+                ExitCode = int.TryParse(attributes.GetValueOrDefault("exitCode"), out int code) ? code : 0,
+            };
     }
 
     public static EngineContainer From(ContainerListResponse row) => new(

@@ -78,6 +78,9 @@ public sealed record MeshNetSettings
 
     public required DockerApiSettings DockerApi { get; init; }
 
+    /// <summary>Where problems are posted; null for nowhere. It is a secret.</summary>
+    public Uri? Webhook { get; init; }
+
     /// <summary>This host takes part in mesh-wide commands.</summary>
     public required bool Admin { get; init; }
 }

@@ -111,6 +111,7 @@ public static class SettingsLoader
             GatewayBridge = AdapterSections.ReadGatewayBridge(root.Section("egress"), mesh.AutomaticPool),
             Management = AdapterSections.ReadManagement(root.Section("management"), gossipPort),
             DockerApi = AdapterSections.ReadDockerApi(root),
+            Webhook = root.SecretUrl("webhook"),
             Admin = root.Section("admin").Flag("enabled"),
         };
     }

@@ -43,6 +43,15 @@ internal sealed class SettingsReader
         return Text(key);
     }
 
+    /// <summary>Null when the value is empty. The error omits the value.</summary>
+    public Uri? SecretUrl(string key) => Secret(key) switch
+    {
+        "" => null,
+        var text when Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" => url,
+        _ => throw new HoconException(
+            OriginOf(key), $"{_prefix}{key} must be a URL that begins with https:// or http://, in double quotes"),
+    };
+
     /// <summary>The user has not set it.</summary>
     public bool IsDefault(string key) => SettingsLoader.IsDefault(_config.GetValue(Path(key))!);
 

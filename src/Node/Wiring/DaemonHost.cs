@@ -20,6 +20,7 @@ using MeshNet.Daemon.Mesh;
 using MeshNet.Docker.Api;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Plugin;
+using MeshNet.Features.Alerts;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Logging;
@@ -151,6 +152,8 @@ public static class DaemonHost
                 system.ActorOf(PropsFactory.Create(() => new WatchdogActor(manager, plugin)), "watchdog");
                 HostWatch watch = new(daemon, system, HostWatchInterval);
                 await using ConfiguredAsyncDisposable watching = watch.ConfigureAwait(false);
+                WebhookSender webhook = new(daemon, system, settings.Webhook);
+                await using ConfiguredAsyncDisposable posting = webhook.ConfigureAwait(false);
                 ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log)).ConfigureAwait(false);
                 DockerApiServer dockerApi = new(
                     settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), bug => log.Error(bug, "a call of the mesh's Docker API failed"), adapters.Handover);

@@ -1,5 +1,6 @@
 using MeshNet.Diagnostics.Doctor;
 using MeshNet.Features;
+using MeshNet.Features.Alerts;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
 using MeshNet.Features.Dns;
@@ -37,6 +38,7 @@ public static class FeatureList
         EdgesFeature.Tunnels,
         EgressFeature.Lists,
         IngressFeature.Crashes,
+        AlertsFeature.Posts,
         DockerFeature.Events,
         TransitFeature.Links,
         PolicyFeature.Reports,

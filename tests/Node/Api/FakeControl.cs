@@ -4,6 +4,7 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
 using MeshNet.Diagnostics.Probes;
+using MeshNet.Features.Alerts;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
 using MeshNet.Features.Edges;
@@ -22,7 +23,7 @@ namespace MeshNet.Node.Tests.Api;
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
         IImports,
-        IMeshEdges,
+        IMeshEdges, IWebhookTest,
         IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
@@ -174,6 +175,8 @@ internal sealed class FakeControl
     public Task<string> ReplaceSecretAsync(CancellationToken cancellation) => Record("replace secret");
 
     public Task<string> AcceptSecretAsync(CancellationToken cancellation) => Record("accept secret");
+
+    Task<string> IWebhookTest.PostAsync(CancellationToken cancellation) => Record("webhook");
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
 

@@ -1,0 +1,168 @@
+using Akka.Actor;
+using Akka.Event;
+using MeshNet.Actors.Health;
+using MeshNet.Contracts;
+using MeshNet.Daemon.Control;
+using MeshNet.Protocol.Alerts;
+
+namespace MeshNet.Features.Alerts;
+
+/// <summary>
+/// While this host is the webhook's sender, polls the problems of all hosts and posts their changes. It is a task of
+/// its own, so a slow endpoint delays nothing else.
+/// </summary>
+public sealed class WebhookSender : IAsyncDisposable
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
+
+    /// <summary>For so long after a failed post, this host lets the others go first.</summary>
+    private static readonly TimeSpan s_failureMemory = TimeSpan.FromMinutes(5);
+
+    private readonly IMeshControl _control;
+    private readonly ActorSystem _system;
+    private readonly Webhook? _webhook;
+    private readonly ProblemReporter _problems;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _polling;
+    private AlertLog _log = new();
+    private TimeSpan? _failedAt;
+
+    /// <param name="url">Null only withdraws what an earlier start has announced.</param>
+    public WebhookSender(IMeshControl control, ActorSystem system, Uri? url)
+    {
+        _control = control;
+        _system = system;
+        _webhook = url is null ? null : new(url);
+        _problems = new(system);
+        _polling = Task.Run(RunAsync);
+    }
+
+    private TimeSpan Now => _system.Scheduler.MonotonicClock;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+    }
+
+    private static IEnumerable<Alert> AlertsOf(string host, StatusReport status) =>
+        status.ListProblems().Select(one => new Alert($"{one.Code} {one.Subject}".Trim(), host, $"{one}"));
+
+    private async Task RunAsync()
+    {
+        using PeriodicTimer timer = new(s_interval);
+        do
+        {
+            try
+            {
+                await PollAsync().ConfigureAwait(false);
+                if (_webhook is null)
+                {
+                    return;
+                }
+            }
+            catch (ControlException refused)
+            {
+                // This host is in no mesh, or its status says what is stuck.
+                _system.Log.Debug("the webhook's poll is left out: {0}", refused.Message);
+            }
+            catch (Exception failure) when (!_stop.IsCancellationRequested)
+            {
+                _system.Log.Error(failure, "the webhook's poll failed, and will be repeated");
+            }
+        }
+        while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false));
+    }
+
+    private async Task PollAsync()
+    {
+        MeshView view = await _control.ViewAsync(_stop.Token).ConfigureAwait(false);
+        if (_webhook is not null)
+        {
+            MembershipView members = await _control.MembersAsync(_stop.Token).ConfigureAwait(false);
+            if (_webhook.Hosts.Sender(view, members) == view.Self)
+            {
+                await PostChangesAsync(_webhook, view).ConfigureAwait(false);
+            }
+            else
+            {
+                _log = new();
+            }
+        }
+
+        bool isFailing = Now - _failedAt < s_failureMemory;
+        if (!isFailing)
+        {
+            _problems.Clear();
+        }
+
+        await AnnounceAsync(view, WebhookHosts.Attribute, _webhook?.Hosts.Describe(isFailing) ?? "")
+            .ConfigureAwait(false);
+        if (_log.Posted.Version > 0)
+        {
+            await AnnounceAsync(view, WebhookHosts.PostedAttribute, $"{_log.Posted}").ConfigureAwait(false);
+        }
+    }
+
+    private async Task PostChangesAsync(Webhook webhook, MeshView view)
+    {
+        _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => posted.Version)!);
+        StatusReport own = await _control.StatusAsync(_stop.Token).ConfigureAwait(false);
+        List<Alert> alerts = [.. AlertsOf(own.Node, own)];
+        HashSet<string> silent = [];
+        foreach (HostResult result in await AskOthersAsync(view.Self).ConfigureAwait(false))
+        {
+            if (HostAnswers.Read(result, ModelJson.Default.StatusReport).Answer is { } status)
+            {
+                alerts.AddRange(AlertsOf(result.Host.Name, status));
+            }
+            else
+            {
+                silent.Add(result.Host.Name);
+            }
+        }
+
+        if (_log.Poll([.. alerts, .. FailedServices.In(view)], silent, Now) is not { } message)
+        {
+            return;
+        }
+
+        if (await webhook.PostAsync(message.Text, _stop.Token).ConfigureAwait(false) is { } reason)
+        {
+            _failedAt = Now;
+            _problems.Report(AlertProblems.WebhookFailing.Raise("", reason));
+        }
+        else
+        {
+            _failedAt = null;
+            _log.Confirm(message, Now);
+        }
+    }
+
+    private async Task<HostResult[]> AskOthersAsync(NodeId self)
+    {
+        try
+        {
+            return await _control.Hosts
+                .AskAllAsync(HostQuestion.Get("/meshnet/status"), HostAnswers.Timeout, _stop.Token)
+                .Where(result => result.Host.Id != self)
+                .ToArrayAsync(_stop.Token)
+                .ConfigureAwait(false);
+        }
+        catch (ControlException off) when (off.Code == RefusalCode.Unsupported)
+        {
+            // Without the admin cluster, this host posts what it sees itself.
+            return [];
+        }
+    }
+
+    private async Task AnnounceAsync(MeshView view, string attribute, string value)
+    {
+        if (view.AttributeOf(view.Self, attribute) != value)
+        {
+            DescribeAttribute change = new(attribute, value);
+            await _control.AskAsync<Acknowledged>(change, _stop.Token).ConfigureAwait(false);
+        }
+    }
+}

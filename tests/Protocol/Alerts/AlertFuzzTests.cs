@@ -1,0 +1,25 @@
+using System.Text;
+using MeshNet.Protocol.Alerts;
+using MeshNet.Testing;
+
+namespace MeshNet.Protocol.Tests.Alerts;
+
+public sealed class AlertFuzzTests
+{
+    [Fact]
+    public void Damaged_attributes_are_ignored_or_can_be_written_again()
+    {
+        foreach (System.Random random in Fuzz.Rounds())
+        {
+            PostedAlerts posted = PostedAlerts.Parse(Damage(random, "7\nno-path a\nhost-unreachable b"u8));
+            Assert.Equal(posted, PostedAlerts.Parse($"{posted}"));
+            if (CrashedContainer.Parse(Damage(random, "abc\tweb1\t137\tdemo\tweb"u8)) is { } crashed)
+            {
+                Assert.Equal(crashed.ExitCode, CrashedContainer.Parse($"{crashed}")?.ExitCode);
+            }
+        }
+    }
+
+    private static string Damage(System.Random random, ReadOnlySpan<byte> text) =>
+        Encoding.UTF8.GetString(Fuzz.Damage(random, text));
+}
