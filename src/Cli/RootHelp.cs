@@ -12,7 +12,7 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
     /// <summary>In the order in which a new user needs them.</summary>
     private static readonly (string Task, string[] Commands)[] s_groups =
     [
-        ("Set up a mesh", ["init", "join", "token", "node ls", "node rm", "leave"]),
+        ("Set up a mesh", ["init", "join", "token", "node ls", "node rm", "leave", "rejoin"]),
         ("Connect containers", ["network", "endpoint", "ingress", "edge", "policy", "client", "bridge", "address-space", "import"]),
         ("Find out what is wrong", ["status", "doctor", "trace", "events", "top", "webhook"]),
         ("Secure the mesh", ["encrypt", "key"]),

@@ -245,7 +245,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 .Select(member => member.Id),
         ];
         _members = view;
-        _machine.SetIdentity(view.Identity, view.Quarantine, Now);
+        _machine.SetIdentity(view.Identity, view.Quarantine, Now, view.HasMoved);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
         Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
     }

@@ -1,5 +1,8 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Keys;
+using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Identity;
 
@@ -15,6 +18,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
     public const int StepMax = 64;
 
     private const byte Version = 1;
+    private const string OtherMachine = "was made on another machine";
 
     private static readonly byte[] NodeKey = "node"u8.ToArray();
     private static readonly byte[] EpochKey = "epoch"u8.ToArray();
@@ -53,25 +57,16 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         store.Commit([new StoreWrite(Bucket, NodeKey, Encode(identity))]);
     }
 
-    /// <summary>Verifies the machine, then raises the epoch with fsync. Call before sending the first datagram.</summary>
+    /// <summary>Raises the epoch with fsync, before the first datagram. Another machine starts as a clone.</summary>
     /// <param name="machine">This machine, now.</param>
     /// <param name="step">
     /// The epoch increment, at least 1. Random, so that rolling back disk and witness to the same point twice does not reuse an epoch, which would make the two runs'
     /// records indistinguishable.
     /// </param>
-    /// <exception cref="StoreException">No identity, another machine, a store older than the last start, or a failed write.</exception>
+    /// <exception cref="StoreException">No identity, a store older than the last start, or a failed write.</exception>
     public StartedIdentity Start(MachineIdentity machine, uint step = 1)
     {
         NodeIdentity identity = ReadMember();
-        if (FindDifference(identity, machine) is { } difference)
-        {
-            throw new StoreException(
-                $"the state of host {identity.Name} ({identity.Id.ToShortString()}) was made on another machine: {difference}. If this is the same "
-                + "machine, or the other one is off for good, run 'meshnet confirm-machine' and start the daemon. If this is a copy, make it a new host: "
-                + "run 'meshnet reset --force', start the daemon, then run 'meshnet join', "
-                + $"with '--replace {identity.Id.ToShortString()}' only if the original is gone");
-        }
-
         uint last = Row(EpochKey) is { } row ? DecodeEpoch(row) : 0;
         uint seen = witness.Read();
         if (seen > last)
@@ -85,9 +80,11 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         uint epoch = last + step;
         WireWriter writer = new(8);
         writer.Varint(epoch);
-        store.Commit([new StoreWrite(Bucket, EpochKey, writer.ToArray()), .. Binding(identity, machine)]);
+        string? difference = FindDifference(identity, machine);
+        StoreWrite[] rows = difference is null ? Binding(identity, machine) : [Quarantine(identity, difference)];
+        store.Commit([new StoreWrite(Bucket, EpochKey, writer.ToArray()), .. rows]);
         witness.Write(epoch);
-        return new StartedIdentity(identity with { Fingerprint = machine.Fingerprint }, epoch);
+        return new(difference is null ? identity with { Fingerprint = machine.Fingerprint } : identity, epoch);
     }
 
     /// <summary>Binds the state to this machine, on the operator's confirmation.</summary>
@@ -97,6 +94,17 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         NodeIdentity identity = ReadMember();
         store.Commit(Binding(identity, machine));
         return identity;
+    }
+
+    /// <inheritdoc cref="HostStep.ChangeIdentity"/>
+    /// <exception cref="StoreException">The write failed, and nothing has changed.</exception>
+    public void Change(FormerSelf former, string name, MachineIdentity machine)
+    {
+        NodeIdentity identity = ReadMember();
+        ClusterSecret newest = Keyring.Load(store.Read, identity.Secret).Newest.Secret;
+        NodeIdentity next = identity with { Id = former.Successor, Name = name, Secret = newest };
+        store.Commit(
+            [.. StoreEraser.ForNewId(store, former), .. Binding(next, machine), LifeRows.NoFounder, former.ToRow()]);
     }
 
     /// <summary>Stores the current name, and the current secret, because the old one may have leaked.</summary>
@@ -111,9 +119,24 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
 
     private NodeIdentity ReadMember() => Read() ?? throw new StoreException("this machine is not in a mesh: run 'meshnet init' or 'meshnet join'");
 
-    /// <summary>Also updates the fingerprint, so that a downgrade works.</summary>
-    private static StoreWrite[] Binding(NodeIdentity identity, MachineIdentity machine) =>
-        [new(Bucket, MachineKey, machine.Encode()), new(Bucket, NodeKey, Encode(identity with { Fingerprint = machine.Fingerprint }))];
+    private static StoreWrite Quarantine(NodeIdentity identity, string difference) => QuarantineRows.CloneRow(
+        $"this host is in quarantine: the state of host {identity.Name} ({identity.Id.ToShortString()}) "
+        + $"{OtherMachine}: {difference}. If this is a copy, run 'meshnet rejoin' to make it a host of its own. If it "
+        + "is the same machine, or the other one is off for good, stop the daemon, run 'meshnet confirm-machine', and "
+        + "start the daemon");
+
+    /// <summary>Also updates the fingerprint, for a downgrade, and ends a quarantine as another machine.</summary>
+    private StoreWrite[] Binding(NodeIdentity identity, MachineIdentity machine)
+    {
+        StoreWrite[] rows =
+        [
+            new(Bucket, MachineKey, machine.Encode()),
+            new(Bucket, NodeKey, Encode(identity with { Fingerprint = machine.Fingerprint })),
+        ];
+        string reason = QuarantineRows.CloneReason(store.Read) ?? "";
+        bool wasOther = reason.Contains(OtherMachine, StringComparison.Ordinal);
+        return wasOther ? [.. rows, QuarantineRows.CloneRow(null)] : rows;
+    }
 
     private string? FindDifference(NodeIdentity identity, MachineIdentity machine)
     {

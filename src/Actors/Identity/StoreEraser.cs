@@ -1,3 +1,4 @@
+using System.Text;
 using MeshNet.Actors.Gossip;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Mesh;
@@ -13,8 +14,33 @@ public static class StoreEraser
         Buckets.Pool, Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine,
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
         Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
+        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf,
+    ];
+
+    /// <summary>What describes the machine and its containers, and so outlasts an id.</summary>
+    private static readonly string[] s_ofMachine =
+    [
+        NodeIdentityStore.Bucket, "node", Buckets.BootLabels, Buckets.Connections, Buckets.ContainerNetworks,
         Buckets.ImageLabels, Buckets.FailedStarts,
     ];
+
+    /// <summary>
+    /// The writes that erase what belongs to the former id. The keys that clients and edges know pass to the new id,
+    /// except on a clone.
+    /// </summary>
+    public static IEnumerable<StoreWrite> ForNewId(IDurableStore store, FormerSelf former)
+    {
+        IEnumerable<StoreWrite> deletions =
+            from bucket in Known.Except(s_ofMachine)
+            where former.IsClone || bucket != Buckets.Clients
+            from row in store.Read(bucket)
+            select new StoreWrite(bucket, row.Key, null);
+        IEnumerable<StoreWrite> edges =
+            from row in store.Read(Buckets.Edges)
+            where !former.IsClone && Encoding.ASCII.GetString(row.Key) == $"{former.Id}"
+            select new StoreWrite(Buckets.Edges, Encoding.ASCII.GetBytes($"{former.Successor}"), row.Value);
+        return [.. deletions, .. edges];
+    }
 
     /// <param name="deleteFiles">Deletes the state beside the store, before a full disk can fail the scrub.</param>
     public static void Erase(IDurableStore store, Action deleteFiles)

@@ -8,7 +8,10 @@ namespace MeshNet.Cli.Hosts;
 /// <summary><c>meshnet init</c>, <c>join</c>, <c>leave</c>, <c>token</c>: this host's mesh membership.</summary>
 public static class MeshCommands
 {
-    public static IEnumerable<Command> Create(CliContext context) => [Init(context), MeshJoinCommand.Create(context), Leave(context), TokenCommands.Create(context)];
+    public static IEnumerable<Command> Create(CliContext context) =>
+    [
+        Init(context), MeshJoinCommand.Create(context), Rejoin(context), Leave(context), TokenCommands.Create(context),
+    ];
 
     internal static Option<string> Advertise() => new("--advertise")
     {
@@ -85,6 +88,25 @@ public static class MeshCommands
             output.WriteLine(purpose);
             TerminalWriter.Unwrapped(output).WriteLine($"  {command}");
         }
+    }
+
+    private static Command Rejoin(CliContext context)
+    {
+        Option<bool> clone = new("--clone") { Description = "This machine is a copy, and the original stays" };
+        Command command = new(
+            "rejoin",
+            "After a restore, confirm that this host's former self is off, and take over its addresses and clients; "
+                + "or make a clone a host of its own")
+        {
+            clone,
+        };
+        command.SetAction(CliContext.Run(async (parsed, cancellation) =>
+        {
+            using DaemonClient daemon = context.Connect(parsed);
+            string path = parsed.GetValue(clone) ? "/meshnet/rejoin/clone" : "/meshnet/rejoin";
+            PrintWithNotes(parsed, await daemon.PostAsync(path, cancellation).ConfigureAwait(false));
+        }));
+        return command;
     }
 
     private static Command Leave(CliContext context)

@@ -5,6 +5,7 @@ using MeshNet.Daemon.Http;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Docker.Engine;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Networks;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -139,6 +140,10 @@ public static class ManagementRoutes
         // A leave cannot be undone, so it goes on if its client's terminal is lost.
         Post(routes, "/meshnet/leave", _ => control.LeaveAsync(CancellationToken.None))
             .Describe("Takes this host out of its mesh");
+        Post(routes, "/meshnet/rejoin", cancellation => control.RejoinAsync(RejoinKind.Confirmed, cancellation))
+            .Describe("Lets a restored host take over from its former id, which is asserted off");
+        Post(routes, "/meshnet/rejoin/clone", cancellation => control.RejoinAsync(RejoinKind.Clone, cancellation))
+            .Describe("Makes a clone a host of its own");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");

@@ -1,6 +1,7 @@
 using MeshNet.Contracts;
 using MeshNet.Daemon.Journal;
 using MeshNet.Diagnostics.Probes;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Daemon.Control;
@@ -36,6 +37,9 @@ public interface IMeshControl
     Task<string> InitAsync(InitRequest request, CancellationToken cancellation);
 
     Task<string> JoinAsync(JoinCommand command, CancellationToken cancellation);
+
+    /// <inheritdoc cref="RejoinProcedure"/>
+    Task<string> RejoinAsync(RejoinKind kind, CancellationToken cancellation);
 
     Task<string> LeaveAsync(CancellationToken cancellation);
 

@@ -13,10 +13,12 @@ using MeshNet.Diagnostics.Probes;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Logging;
+using MeshNet.Hosting.Service;
 using MeshNet.Protocol.Events;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Random;
 
 namespace MeshNet.Daemon.Lifecycle;
 
@@ -170,6 +172,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     public Task<string> RemoveNodesAsync(RemoveNodes command, CancellationToken cancellation) => _removal.RemoveAsync(command, cancellation);
+
+    public Task<string> RejoinAsync(RejoinKind kind, CancellationToken cancellation) => ChangeAsync(async interrupted =>
+    {
+        NodeId next = new(new CryptoRandom().NextUInt128());
+        RejoinProcedure rejoin = new(_presence.Life, _context.Store.Read, _context.Times, next, kind);
+        await _presence.RunAsync(rejoin, interrupted).ConfigureAwait(false);
+        return rejoin.Result;
+    }, cancellation);
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {

@@ -74,6 +74,8 @@ public sealed class NodeRows(IDurableStore store)
 
     public void Remember(ExternalAddress external) => store.Commit([Row(external)]);
 
+    public void ForgetExternal() => store.Commit([new(Bucket, ExternalFlagKey, null), new(Bucket, ExternalKey, null)]);
+
     /// <returns>False if all of them were known.</returns>
     public bool Remember(ImmutableArray<SeedName> contacts)
     {

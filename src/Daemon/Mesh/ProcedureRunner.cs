@@ -4,6 +4,7 @@ using MeshNet.Contracts;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Daemon.Mesh;
 
@@ -46,12 +47,29 @@ internal sealed class ProcedureRunner(DaemonContext context, MeshPresence presen
         { } cause => ControlException.Unavailable(failure.Reason, cause),
     };
 
+    /// <summary>Labels name hosts, so a clone must not keep the original's name, nor its public address.</summary>
+    private void ChangeIdentity(FormerSelf former)
+    {
+        string name = context.Identities.Read()!.Name;
+        if (former.IsClone)
+        {
+            string hostname = System.Net.Dns.GetHostName();
+            name = hostname == name ? $"{name.Split('.')[0]}-{former.Successor.ToShortString()[..4]}" : hostname;
+            presence.Rows.ForgetExternal();
+        }
+
+        context.Identities.Change(former, name, context.Machine);
+    }
+
     private async Task<object?> ExecuteAsync(HostStep step, CancellationToken cancellation)
     {
         switch (step)
         {
             case HostStep.CreateIdentity create:
                 CreateIdentity!(create.Rows);
+                return null;
+            case HostStep.ChangeIdentity change:
+                ChangeIdentity(change.Former);
                 return null;
             case HostStep.Start:
                 return await presence.StartAsync(cancellation).ConfigureAwait(false);

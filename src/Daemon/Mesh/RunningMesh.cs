@@ -227,7 +227,10 @@ public sealed class RunningMesh : IAsyncDisposable
         ulong startNonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         NodeIdentity node = identity.Node;
         return new MeshNodeSetup(
-            new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce) { IsJoining = rows.IsJoining },
+            new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce)
+            {
+                IsJoining = rows.MustJoin(node.Id),
+            },
             rows.Founds,
             underlay.Describe(node.Name),
             node.Secret,

@@ -68,6 +68,9 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     /// <summary>Whether this run of the daemon has announced itself under its id.</summary>
     public IdentityState Identity { get; init; }
 
+    /// <summary>This id has had another address, in this node's store or in another node's claim.</summary>
+    public bool HasMoved { get; init; }
+
     /// <summary>Why this node must not allocate or donate any more (R9); null while it may.</summary>
     public string? Quarantine { get; init; }
 

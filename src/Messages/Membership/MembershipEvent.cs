@@ -78,8 +78,8 @@ public abstract record MembershipEvent : IAbout
     {
         public override string Text =>
             $"two machines use host id {Id.ToShortString()}: {First} and {Second}; one is a clone of the other. "
-            + "A quarantine does not prove which: it can hit the original. On the machine that you know to be the copy, run 'meshnet reset --force', "
-            + "start the daemon, then run 'meshnet join' without --replace. If the original is in quarantine, follow its status after that";
+            + "A quarantine does not prove which: it can hit the original. On the machine that you know to be the "
+            + "copy, run 'meshnet rejoin --clone'. If the original is in quarantine, follow its status after that";
 
         public override bool IsWarning => true;
     }

@@ -78,6 +78,16 @@ public sealed class ClientService(MeshContext context, EndpointService endpoints
         }
     }
 
+    /// <summary>For a client of this host's former identity, whose number a newer client may have.</summary>
+    /// <returns>Null if this host has too many clients.</returns>
+    public ClientRecord? WithFreeNumber(ClientRecord client)
+    {
+        ClientRecord[] own = [.. Own.Select(one => one.Record.Client!)];
+        IEnumerable<int> free = Enumerable.Range(1, ClientsMax).Except(own.Select(other => (int)other.Number));
+        return Array.Find(own, other => other.Key.Equals(client.Key))
+            ?? free.Select(number => client with { Number = (byte)number }).FirstOrDefault();
+    }
+
     private void Detach(OwnEndpoint lost, NetworkRecord network)
     {
         endpoints.End(lost);

@@ -42,7 +42,7 @@ public static class EdgeMembers
         IEnumerable<EdgeHost> added = view.Nodes.Keys.Except(kept.Select(host => host.Id))
             .Where(host => KeyOf(host, view) is not null)
             .Zip(free, (host, number) => new EdgeHost(host, KeyOf(host, view)!, (byte)number));
-        return [.. kept.Concat(added).OrderBy(host => host.Number)];
+        return [.. kept.Concat(added).DistinctBy(host => host.Key).OrderBy(host => host.Number)];
     }
 
     /// <summary>Why the edge needs a new file; null if it does not.</summary>

@@ -1,11 +1,14 @@
 namespace MeshNet.Protocol.Lifecycle;
 
 /// <summary>A host's phase, and what follows from it for commands.</summary>
-/// <param name="Problem">The cause and the remedy, in the phases after <see cref="HostPhase.Member"/>.</param>
+/// <param name="Problem">The cause and the remedy, if the host needs one.</param>
 public sealed record HostStanding(HostPhase Phase, Problem? Problem = null)
 {
     public static readonly HostStanding Joining = new(HostPhase.Joining);
     public static readonly HostStanding Member = new(HostPhase.Member);
+
+    /// <summary>The host should run the automatic part of a rejoin now.</summary>
+    public bool IsRejoinDue { get; init; }
 
     /// <summary>The mesh does not depend on this host's state any more, so a join may erase it.</summary>
     public bool IsOut => Phase is HostPhase.Left or HostPhase.Removed;

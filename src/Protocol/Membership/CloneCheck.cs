@@ -46,6 +46,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         else if (_addresses.Count > 0)
         {
             State = IdentityState.Checking;
+            context.Table.Annotate(view => view with { HasMoved = true });
             _until = context.Now + Window;
         }
         else
@@ -127,8 +128,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         Consider(original);
         GiveUp(
             $"this host is in quarantine: it is a clone of {context.Identity.Name}, which runs at {original} under the same node id. It allocates no "
-            + "addresses and takes no part in the mesh: run 'meshnet reset --force' here, start the daemon, then run 'meshnet join' without "
-            + "--replace, and recreate this host's containers");
+            + "addresses and takes no part in the mesh: to make it a host of its own, run 'meshnet rejoin'");
     }
 
     private void GiveUp(string reason)

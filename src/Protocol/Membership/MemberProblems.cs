@@ -29,8 +29,8 @@ public static class MemberProblems
     private static readonly ProblemType<(string host, string address, string id)> s_formerIdentity = new(
         Unreachable,
         "{host} ({address}) is unreachable, and a live member has its name and address",
-        Remedy.Steps("if they are one machine, which was reset or reinstalled, "
-            + "run 'meshnet node rm {id} --assert-off'"))
+        Remedy.Steps("if that machine was restored from a backup, follow its own status. If it was reset or "
+            + "reinstalled, run 'meshnet node rm {id} --assert-off'"))
     {
         Delay = Unreachable.Delay,
         HasOwnEvent = true,

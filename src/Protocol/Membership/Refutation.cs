@@ -52,9 +52,14 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         }
 
         Double = claimed.Address.Equals(context.Table.Self.Address) ? null : claimed.Address;
+        if (Double is not null && !context.Table.Annotations.HasMoved)
+        {
+            context.Table.Annotate(view => view with { HasMoved = true });
+        }
+
         Quarantine(
             $"other hosts know of start {claimed.Incarnation.Epoch} of this host at {claimed.Address}, but this is start {epoch} at "
             + $"{context.Table.Self.Address}: its state was restored from an older copy, or another machine runs a copy of it. It allocates no addresses "
-            + $"until it has an id of its own. {RejoinAdvice.For(context.Identity.Id)}");
+            + $"until it has an id of its own. {RejoinAdvice.Text}");
     }
 }

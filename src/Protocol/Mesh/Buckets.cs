@@ -36,6 +36,9 @@ public static class Buckets
     /// <summary>Why this node is in quarantine, across restarts (R9).</summary>
     public const string Quarantine = "quarantine";
 
+    /// <summary>The identity that this host had before its quarantine.</summary>
+    public const string FormerSelf = "former-self";
+
     /// <summary>This node's id → the log versions that its starts have skipped (R9).</summary>
     public const string Skipped = "skipped";
 

@@ -58,6 +58,7 @@ internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
         Buckets.Address => (AddressRows.ReadKey(key), AddressRows.ReadValue(value)),
         Buckets.Endpoint => OwnEndpoint.Decode(new WireReader(key).Endpoint(), value),
         Buckets.Ballot => AcceptorState.Decode(value),
+        Buckets.FormerSelf => FormerSelf.Decode(value),
         Buckets.Skipped => SkippedVersions.Decode(value),
         Buckets.PublicKey => KnownKeys.FromRow(key, value),
         _ => null,

@@ -55,6 +55,20 @@ internal sealed class EdgeService(MeshContext context)
         }
     }
 
+    /// <summary>This host has its former identity's key, so it gets that one's number, and no file changes.</summary>
+    public void TakeOver(NodeId former)
+    {
+        foreach (EdgeRecord edge in Live.Where(edge => edge.Find(former) is not null))
+        {
+            IEnumerable<EdgeHost> hosts = edge.Hosts.Where(host => host.Id != context.Self)
+                .Select(host => host.Id == former ? host with { Id = context.Self } : host);
+            EdgeRecord renewed = edge with { Revision = edge.Revision + 1, Hosts = [.. hosts] };
+            context.Journal.Put(edge.LogKey, renewed.Encode());
+            string clients = EdgeMembers.ClientsAttribute(edge);
+            context.Describe(clients, context.AttributesOf(former).Values.GetValueOrDefault(clients, ""));
+        }
+    }
+
     /// <summary>Whether a host may still have a tunnel to a removed edge.</summary>
     public bool IsUnaware(NodeId host, EdgeRecord removed)
     {

@@ -10,12 +10,40 @@ public static class MeshProblems
     };
 
     public static readonly ProblemType<string> Quarantined = new(
-        "host-quarantined", Severity.Critical, "{reason}", Remedy.Fix("meshnet reset --force"))
+        "host-quarantined", Severity.Critical, "{reason}", Remedy.Fix("meshnet rejoin"))
     {
         MessageHasAdvice = true,
         Help = "The host allocates no addresses, because its state database is an old copy or has lost records, or because it is a clone or has one. The message says which, "
             + "and how to rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
+
+    public static readonly ProblemType<string> RejoinPending = new(
+        "rejoin-pending",
+        Severity.Critical,
+        "this host was restored, and has joined under a new id. Its former id {id} still holds its fixed addresses, "
+            + "clients and exposed networks. If no other machine runs as that host, run 'meshnet rejoin'",
+        Remedy.Fix("meshnet rejoin"))
+    {
+        MessageHasAdvice = true,
+        Help = "Only a person can tell that the former host is off. If this machine is a copy and the original stays, "
+            + "run `meshnet rejoin --clone`. See /usr/share/doc/meshnet/docs/operations/recover.md.",
+    };
+
+    public static readonly ProblemType<NoValues> RejoinUnanswered = new(
+        RejoinPending,
+        "this host has a new id, and keeps trying to join its mesh again",
+        Remedy.Steps("start the other hosts. If the mesh's key was rotated meanwhile, run 'meshnet reset --force', "
+            + "start the daemon, and join with a token"));
+
+    public static readonly ProblemType<NoValues> RejoinUnsettled = new(
+        RejoinPending,
+        "this host takes over its former addresses, clients and exposed networks once all hosts have confirmed that",
+        Remedy.Inspect("meshnet node ls"));
+
+    public static readonly ProblemType<(string name, string reason)> NotTakenOver = new(
+        RejoinPending,
+        "{name} could not be taken over from this host's former id ({reason})",
+        Remedy.Steps("add that client or expose that network again"));
 
     public static readonly ProblemType<string> Removed = new(
         "host-removed", Severity.Critical, "{reason}", Remedy.Inspect("meshnet join --help"))

@@ -36,6 +36,7 @@ internal sealed class MeshServices
         Keys = new KeyService(context, Epochs, read, secret);
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
         Join = new PendingJoin(context);
+        Former = new FormerSelfService(context, this, FormerSelf.Read(read, context.Self));
     }
 
     public Subnets Subnets { get; }
@@ -73,4 +74,6 @@ internal sealed class MeshServices
     public LeaveService Leaving { get; }
 
     public PendingJoin Join { get; }
+
+    public FormerSelfService Former { get; }
 }

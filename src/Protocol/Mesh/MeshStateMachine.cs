@@ -37,6 +37,7 @@ public sealed class MeshStateMachine
     private readonly EchoGuard _echo;
     private readonly ChangeFollower _follower;
     private readonly PendingJoin _join;
+    private readonly FormerSelfService _former;
     private readonly ReturningHosts _returning;
     private readonly HostLife _life = new();
     private readonly TimeSpan _startedAt;
@@ -82,6 +83,7 @@ public sealed class MeshStateMachine
         _views = new ViewBuilder(_context, services.Networks, _keys, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), HasLockout);
         _requests = new RequestRouter(_context, services, () => Standing, _views, () => IsAwaitingEcho);
         _clients = services.Clients;
+        _former = services.Former;
         _virtualIps = services.VirtualIps;
         _networks = services.Networks;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
@@ -109,12 +111,21 @@ public sealed class MeshStateMachine
     /// <summary>This node's phase, as its records and keys have it.</summary>
     public HostStanding Standing => Quarantine switch
     {
-        { } reason when IsRemoved => new(HostPhase.Removed, MeshProblems.Removed.Raise("", reason)),
-        { } reason => new(HostPhase.Quarantined, MeshProblems.Quarantined.Raise("", reason)),
+        { } reason when IsRemoved => new(HostPhase.Removed, MeshProblems.Removed.Raise("", reason))
+        {
+            IsRejoinDue = _former.IsJoining,
+        },
+        { } reason => new(HostPhase.Quarantined, MeshProblems.Quarantined.Raise("", reason))
+        {
+            // The copy's key may be old, so a peer must have accepted it.
+            IsRejoinDue = _echo.IsIdleRestore && _replicator.Peers.Count > 0 && _keys.ShutOut is null,
+        },
         _ when Replicas.HasLeft(Self) => new(HostPhase.Left, MeshProblems.LeaveUnfinished.Raise("")),
         _ when _leaving.IsLeaving => new(HostPhase.Leaving, MeshProblems.LeaveUnfinished.Raise("")),
         _ when _keys.ShutOut is { } problem => new(HostPhase.ShutOut, problem),
+        _ when _former.IsJoining => new(HostPhase.Joining, _former.Problem) { IsRejoinDue = true },
         _ when Replicas.Own.Entry(RecordKey.Node) is null => HostStanding.Joining,
+        _ when _former.Problem is { } pending => new(HostPhase.Member, pending),
         _ => HostStanding.Member,
     };
 
@@ -240,10 +251,10 @@ public sealed class MeshStateMachine
     }
 
     /// <summary>Takes the result of membership's clone check (R9). The next input acts on it.</summary>
-    public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now)
+    public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now, bool hasMoved = false)
     {
         _context.Now = now;
-        _echo.Follow(identity, quarantine);
+        _echo.Follow(identity, quarantine, hasMoved);
     }
 
     /// <summary>Whether a node has left, or never finished its join. False until this node has synced.</summary>
@@ -275,6 +286,9 @@ public sealed class MeshStateMachine
                     _asks.Receive(from, ask);
                 }
 
+                break;
+            case LogPull { Whole: true } pull when pull.Owner == Self && _echo.MayBeIdleRestore:
+                // The peers' copy of this log is the better one, and this host is about to take over from it.
                 break;
             case BlockAnswer answer:
                 Apply(_replicator.Apply(from, answer.Delta));
@@ -333,6 +347,7 @@ public sealed class MeshStateMachine
     public void Request(long request, IMeshRequest asked, TimeSpan now)
     {
         _context.Now = now;
+        _echo.Observe(asked);
         _requests.Take(request, asked);
         Finish();
     }
@@ -444,6 +459,7 @@ public sealed class MeshStateMachine
 
     private void Advance()
     {
+        _former.KeepRemovedHostOut();
         _join.Advance(IsSynced);
         _epochs.Advance();
         if (_epochs.Removed is { } removed)
@@ -464,6 +480,7 @@ public sealed class MeshStateMachine
         if (MayAllocate && !IsAwaitingEcho && _context.Table.Nodes.ContainsKey(Self))
         {
             _context.Edges.Repeat();
+            _former.Advance();
         }
 
         _virtualIps.Advance(MayAllocate && !IsAwaitingEcho);

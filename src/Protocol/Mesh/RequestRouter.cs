@@ -202,7 +202,7 @@ internal sealed class RequestRouter(
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;
-            case RemoveNodes removal: services.Epochs.Request(request, removal, services.Keys.Tokens); break;
+            case RemoveNodes removal: Remove(request, removal); break;
             case RotateKey rotation: services.Keys.Request(request, rotation); break;
             case GetJoinSecret secret: services.Keys.Request(request, secret); break;
             case ITokenRequest token: services.Keys.Tokens.Request(request, token); break;
@@ -234,6 +234,12 @@ internal sealed class RequestRouter(
     {
         context.Describe(attribute.Name, attribute.Value);
         context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    private void Remove(long request, RemoveNodes removal)
+    {
+        services.Former.BeforeRemoval(removal);
+        services.Epochs.Request(request, removal, services.Keys.Tokens);
     }
 
     private void Report(long request, ReportNetworkUses report)

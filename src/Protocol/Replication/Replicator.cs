@@ -358,9 +358,16 @@ public sealed class Replicator(
         }
     }
 
-    /// <summary>At equal versions the owner's content wins; if the owner has lost it, the larger hash wins, so that all agree.</summary>
-    private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours) =>
-        from == theirs.Owner || (_lostByOwner.GetValueOrDefault(theirs.Owner).IsConfirmed && theirs.ContentHash > ours.Hash);
+    /// <summary>
+    /// At equal versions the owner's content wins. If the owner has lost it or is away, the larger hash wins, so that
+    /// all agree.
+    /// </summary>
+    private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours)
+    {
+        bool isAway = theirs.Owner != replicas.Own.Owner && !Peers.Contains(theirs.Owner);
+        bool isUndecided = isAway || _lostByOwner.GetValueOrDefault(theirs.Owner).IsConfirmed;
+        return from == theirs.Owner || (isUndecided && theirs.ContentHash > ours.Hash);
+    }
 
     /// <summary>Sends the logs that are missing from the peer's digest.</summary>
     private void SendUnknown(NodeId from, Digest digest)

@@ -4,6 +4,7 @@ using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Identity;
 using MeshNet.Actors.Tests.Support;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Tests.Identity;
 
@@ -68,17 +69,34 @@ public sealed class NodeIdentityStoreTests
     }
 
     [Fact]
-    public void A_disk_from_another_machine_is_refused_with_what_to_do_and_no_start_is_counted()
+    public void A_disk_on_another_machine_starts_as_a_clone_and_on_its_own_as_itself()
     {
         NodeIdentityStore identities = new(_store, _witness);
         identities.Create(Node);
         identities.Start(Machine);
 
-        StoreException refused = Assert.Throws<StoreException>(() => identities.Start(Machine with { Board = "other" }));
+        identities.Start(Machine with { Board = "other" });
+        Assert.Contains("'meshnet rejoin'", QuarantineRows.CloneReason(_store.Read), StringComparison.Ordinal);
+        identities.Start(Machine);
+        Assert.Null(QuarantineRows.CloneReason(_store.Read));
+    }
 
-        Assert.Contains("another machine", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("'meshnet reset --force', start the daemon, then run 'meshnet join'", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(2u, identities.Start(Machine).Epoch);
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public void A_new_id_keeps_the_keys_for_clients_and_edges_except_on_a_clone(bool isClone, int kept)
+    {
+        NodeIdentityStore identities = new(_store, _witness);
+        identities.Create(Node);
+        _store.Commit([new(Buckets.Clients, [1], [2]), new(Buckets.Edges, Encoding.ASCII.GetBytes($"{Node.Id}"), [3])]);
+        FormerSelf former = new(Node.Id, new(8), isClone, []);
+
+        identities.Change(former, "next", Machine);
+
+        Assert.Equal(Node with { Id = former.Successor, Name = "next" }, identities.Read());
+        Assert.Equal(kept, _store.Read(Buckets.Clients).Count());
+        IEnumerable<string> owners = _store.Read(Buckets.Edges).Select(row => Encoding.ASCII.GetString(row.Key));
+        Assert.Equal(Enumerable.Repeat($"{former.Successor}", kept), owners);
     }
 
     [Theory]
@@ -97,11 +115,13 @@ public sealed class NodeIdentityStoreTests
 
         if (!isSame)
         {
-            Assert.Contains("'meshnet confirm-machine'", Assert.Throws<StoreException>(() => identities.Start(now)).Message, StringComparison.Ordinal);
+            identities.Start(now);
+            Assert.Contains("confirm-machine", QuarantineRows.CloneReason(_store.Read), StringComparison.Ordinal);
             identities.Confirm(now);
         }
 
         Assert.Equal(Node.Id, identities.Start(now).Node.Id);
+        Assert.Null(QuarantineRows.CloneReason(_store.Read));
         Assert.Equal(now.Fingerprint, identities.Read()!.Fingerprint);
     }
 
@@ -113,8 +133,10 @@ public sealed class NodeIdentityStoreTests
         NodeIdentityStore identities = new(_store, _witness);
         identities.Create(Node with { Fingerprint = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(hashed)))[..32] });
 
-        Assert.Throws<StoreException>(() => identities.Start(Machine with { Installation = "other" }));
-        Assert.Equal(Node.Id, identities.Start(Machine with { Disks = ["disk-1", "disk-2"] }).Node.Id);
+        identities.Start(Machine with { Installation = "other" });
+        Assert.NotNull(QuarantineRows.CloneReason(_store.Read));
+        identities.Start(Machine with { Disks = ["disk-1", "disk-2"] });
+        Assert.Null(QuarantineRows.CloneReason(_store.Read));
     }
 
     [Fact]

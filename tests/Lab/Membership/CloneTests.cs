@@ -22,8 +22,10 @@ public sealed class CloneTests : IAsyncLifetime
         _ = (await clone.Exec("sh", "-ec", "rm -rf /var/lib/meshnet/*")).Output;
         _ = (await Command.Run("cp", ["-a", $"/proc/{_lab.InitOf(2)}/root/var/lib/meshnet/.", $"/proc/{_lab.InitOf(3)}/root/var/lib/meshnet"])).Output;
 
-        // Its machine-id is another, which stops the start until an operator says otherwise.
-        (await clone.MeshNet("node")).Complains("another machine", "meshnet confirm-machine");
+        // Its machine-id is another, which is a quarantine until an operator says otherwise.
+        _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+        Assert.Contains("another machine", (await clone.MeshNet("status")).Stdout, StringComparison.Ordinal);
+        _ = (await _lab.Script("stop", ["3", LabHost.MeshNetDaemon])).Output;
         Assert.Contains(original.Name, (await clone.MeshNet("confirm-machine")).Output, StringComparison.Ordinal);
         _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
 
@@ -33,5 +35,13 @@ public sealed class CloneTests : IAsyncLifetime
             $"{host.Name} names the clone", () => host.MeshNet("status"), text => text.Contains($"and {clone.Address}:7947; one is a clone", StringComparison.Ordinal))));
         await original.RunIdle("later", "--network", "yard");
         await Eventually.Prints("its containers are reached", () => peer.In("left", "sh", "-c", "ping -c 1 -W 1 right && ping -c 1 -W 1 later"), _ => true);
+
+        Assert.Contains("keeps all that it has", (await clone.MeshNet("rejoin")).Output, StringComparison.Ordinal);
+        await Eventually.Prints(
+            "the clone is a host of its own",
+            () => clone.Docker("run", "--rm", "--network", "yard", "lab", "ping", "-c", "1", "-W", "1", "right"),
+            _ => true);
+        (await clone.Docker("run", "--name", "right", "--network", "yard", "lab", "true")).Complains("already exists");
+        (await original.MeshNet("rejoin")).Complains("nothing to rejoin");
     }
 }

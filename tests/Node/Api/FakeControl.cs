@@ -15,6 +15,7 @@ using MeshNet.Features.Ingress;
 using MeshNet.Features.Policy;
 using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Api;
@@ -177,6 +178,8 @@ internal sealed class FakeControl
     public Task<string> AcceptSecretAsync(CancellationToken cancellation) => Record("accept secret");
 
     Task<string> IWebhookTest.PostAsync(CancellationToken cancellation) => Record("webhook");
+
+    public Task<string> RejoinAsync(RejoinKind kind, CancellationToken cancellation) => Record($"rejoin {kind}");
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => Record("leave");
 

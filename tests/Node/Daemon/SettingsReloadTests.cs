@@ -146,7 +146,8 @@ public sealed class SettingsReloadTests : IDisposable
 
         Assert.Equal(new("1000", $"{ConfigFile}:2:17"), reload.InForce["meshnet.gossip-port"]);
         Assert.Equal("default", reload.InForce["meshnet.vxlan-port"].From);
-        Assert.Equal(["meshnet.bootstrap.seed-command", "meshnet.management.token"], reload.InForce.Where(setting => setting.Value.IsSecret).Select(setting => setting.Key));
+        Assert.Equal(["meshnet.bootstrap.seed-command", "meshnet.management.token", "meshnet.webhook"],
+            reload.InForce.Where(setting => setting.Value.IsSecret).Select(setting => setting.Key));
     }
 
     private SettingsReload Started(Action<MeshNetSettings>? apply = null)

@@ -14,19 +14,19 @@ internal static class ProblemExamples
     public static readonly ImmutableDictionary<string, string> ByCode = new Dictionary<string, string>
     {
         ["host-quarantined"] = "other hosts know of start {7} of this host at {192.168.205.12:7947}, but this is start {5} at {192.168.205.12:7947}: its state was restored "
-            + "from an older copy, or another machine runs a copy of it. It allocates no addresses until it has an id of its own. {}Until it has rejoined, its containers "
-            + "may fail to resolve names on other hosts, and one that is stopped cannot start again. If a copy runs, this host may be the "
-            + "original: then reset the copy first. Here, run 'meshnet reset --force', start the daemon, "
-            + "then run 'meshnet join' with '--replace {c2775e10}', and "
-            + "recreate this host's containers. Leave out --replace if another machine keeps running under this node id",
+            + "from an older copy, or another machine runs a copy of it. "
+            + "It allocates no addresses until it has an id of its own. {}Until it has rejoined, "
+            + "no container can start here. If no other machine runs as this host, run 'meshnet rejoin', and restart "
+            + "the containers that are running. If one does, this host may be the original: first run "
+            + "'meshnet rejoin --clone' on the copy",
         ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
         ["host-removed"] = "this host was removed from the mesh ({}by {docker-node1}): "
             + "its containers are cut off from the mesh's networks, and other hosts "
             + "take over its addresses. To use it again, join it as a new host with 'meshnet join', then restart its containers",
         ["store-unwritable"] = "the disk under {/var/lib/meshnet} is full: nothing was written; free some space there, and the same command works again",
         ["host-cloned"] = "two machines use host id {c2775e10}: {192.168.205.12:7947} and {192.168.205.13:7947}; one is a clone of the other. A quarantine does not prove "
-            + "which: it can hit the original. On the machine that you know to be the copy, run 'meshnet reset --force', start the daemon, then run 'meshnet join' "
-            + "without --replace. If the original is in quarantine, follow its status after that",
+            + "which: it can hit the original. On the machine that you know to be the copy, run "
+            + "'meshnet rejoin --clone'. If the original is in quarantine, follow its status after that",
         ["mesh-full"] = "host {c2775e10} is not accepted: the mesh has {10000} members, the limit of membership.members-max; remove hosts that are gone with 'meshnet node rm'",
         ["removal-pending"] = "{docker-node3} ({c2775e10}) was removed by {docker-node1}: "
             + "{docker-node1} takes over its addresses and networks{} after {}"

@@ -131,6 +131,7 @@ internal sealed class DaemonProcess(World world, Host host)
         Action? change = step switch
         {
             HostStep.CreateIdentity create => () => host.CreateIdentity(create.Rows),
+            HostStep.ChangeIdentity next => () => host.ChangeIdentity(next.Former),
             HostStep.Commit commit => () => host.Disk.Commit([commit.Row]),
             HostStep.Shutdown => host.StopActors,
             HostStep.Erase => host.Erase,

@@ -2,6 +2,7 @@ using MeshNet.Actors.Identity;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Protocol.Mesh;
 using MeshNet.Simulation.Adapters;
 
 namespace MeshNet.Simulation.Cluster;
@@ -62,6 +63,26 @@ internal sealed partial class Host
 
     /// <summary><c>meshnet leave</c>. The host joins again afterwards, unless it <see cref="IsLeaving"/>.</summary>
     public Task<StepFailure?> Leave() => Change(life => new LeaveProcedure(life, DaemonProcess.Times));
+
+    /// <summary><c>meshnet rejoin</c>, or the daemon's own poll. A host that ends up outside stays there.</summary>
+    public Task<StepFailure?> Rejoin(RejoinKind kind)
+    {
+        if (!HasEntered || _changing is { IsCompleted: false })
+        {
+            return Task.FromResult<StepFailure?>(DaemonProcess.Gone);
+        }
+
+        NodeId next = new(Random.NextUInt128());
+        _changing = _daemon!.Run(new RejoinProcedure(_daemon.Life, Disk.Read, DaemonProcess.Times, next, kind));
+        return _changing;
+    }
+
+    public void ChangeIdentity(FormerSelf former)
+    {
+        new NodeIdentityStore(Disk, Witness).Change(former, Name, _machine);
+        Id = former.Successor;
+        WasRolledBack = false;
+    }
 
     /// <summary><c>meshnet node rm</c>.</summary>
     public Task<StepFailure?> Remove(RemoveNodes command) =>

@@ -334,7 +334,7 @@ internal sealed partial class Host
         EngineAdapter engine = new(Engine);
         QuietGateway gateway = new();
         MeshNodeSetup setup = new(
-            new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = rows.IsJoining },
+            new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = rows.MustJoin(Id) },
             rows.Founds,
             Record,
             started.Node.Secret,

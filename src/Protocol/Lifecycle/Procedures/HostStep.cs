@@ -6,6 +6,9 @@ public abstract record HostStep
     /// <summary>Commits these rows, and then a new identity.</summary>
     public sealed record CreateIdentity(ImmutableArray<StoreWrite> Rows) : HostStep;
 
+    /// <summary>Replaces the identity and the mesh's state in one commit, and keeps the mesh's key.</summary>
+    public sealed record ChangeIdentity(FormerSelf Former) : HostStep;
+
     /// <summary>Starts the actors with the stored identity. Answer: false if there is none.</summary>
     public sealed record Start : HostStep;
 

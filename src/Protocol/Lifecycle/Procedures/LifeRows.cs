@@ -22,6 +22,13 @@ public sealed class LifeRows(ReadBucket read)
 
     public bool IsJoining => IsErasable && !Founds;
 
+    /// <summary>For a founder that takes a new id.</summary>
+    public static StoreWrite NoFounder => new(Bucket, s_founds, null);
+
+    /// <summary>Whether the actors start for a join: a first one, or one under a new id.</summary>
+    public bool MustJoin(NodeId self) =>
+        IsJoining || (FormerSelf.Read(read, self) is not null && !MeshLoader.HasJoined(read));
+
     public static ImmutableArray<StoreWrite> Begun(bool founds) =>
         [new(Bucket, s_founds, founds ? [1] : null), Erasable];
 

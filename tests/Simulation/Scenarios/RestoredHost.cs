@@ -1,0 +1,203 @@
+using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Simulation.Checks;
+
+namespace MeshNet.Simulation.Scenarios;
+
+/// <summary>Restores and clones that rejoin under a new id (R9). The seed draws the faults.</summary>
+internal static class RestoredHost
+{
+    private const string Network = "demo";
+    private const uint Fixed = 0x0A4D00C8;
+    private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
+
+    public static void Play(int nodes, ulong seed, TextWriter output)
+    {
+        (Stage stage, Host host) = BackUp(nodes, seed);
+        Host other = stage.Hosts[0] == host ? stage.Hosts[1] : stage.Hosts[0];
+        Stage.Ask<Acknowledged>(other, Clients(other).Single(client => client.Name == "lost").Revocation);
+        AddClient(host, "later", 3);
+        stage.Run(host, Network, "unsaved");
+        stage.Run(other, Network, "beside");
+        Converge(stage);
+        string[] before = Places(other, host.Id);
+        NodeId former = host.Id;
+
+        SplitMix64 random = stage.World.Random.Child("restore");
+        Host[] apart = [.. stage.Hosts.Where(one => one != host && one != other && random.Next(3) == 0)];
+        stage.Part(apart);
+        Restore(stage, host, random);
+        if (random.Next(2) == 0)
+        {
+            stage.Until(s_minute, () => Poll(host, host.Id == former ? "it has no new id" : null));
+            stage.Pass(random.Next(300));
+            host.Crash();
+            host.Start();
+        }
+
+        TimeSpan back =
+            stage.Until(s_minute, () => Poll(host, host.Id == former ? "no new id" : Down(host, "web")), 500);
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"web runs after {back.TotalSeconds:F1} s"));
+        stage.Pass(20_000);
+        Disks.CheckOwners(stage.World);
+        Stage.Require(Down(host, "db") is not null, "I1", "db has its address without an operator's word");
+
+        // With hosts apart, this may find no majority, or leave the take-over waiting.
+        Task<StepFailure?> first = host.Rejoin(RejoinKind.Confirmed);
+        stage.Await(first);
+        stage.World.Underlay.HealCuts();
+        if (first.Result is not null)
+        {
+            stage.Pass(15_000);
+            Rejoin(stage, host, RejoinKind.Confirmed);
+        }
+
+        stage.Until(2 * s_minute, () => Stage.Status(host).Standing.Problem?.Message ?? Down(host, "db"), 500);
+        Converge(stage);
+        string[] after = Places(other, host.Id);
+        Stage.Require(after.SequenceEqual(before), "R9", $"{string.Join(' ', before)} are {string.Join(' ', after)}");
+
+        // The checks at rest know only containers.
+        Array.ForEach([.. Clients(host)], client => Stage.Ask<Acknowledged>(host, client.Revocation));
+        Stage.Ask<Acknowledged>(host, new UnexposeNetwork(Network));
+        stage.ComeToRest(120);
+    }
+
+    /// <summary>The other side has only just removed it, or has rotated the key long ago.</summary>
+    public static void Removed(int nodes, ulong seed, TextWriter output)
+    {
+        (Stage stage, Host host) = BackUp(nodes, seed);
+        SplitMix64 random = stage.World.Random.Child("restore");
+        Host[] others = [.. stage.Hosts.Where(one => one != host)];
+        stage.Run(host, Network, "unsaved");
+        Converge(stage);
+        NodeId former = host.Id;
+        host.LosePower();
+        stage.Part([host, others[0]]);
+        Restore(stage, host, random);
+        bool isEarly = random.Next(2) == 0;
+        stage.Until(s_minute, () => Stage.Status(host).Standing.IsRejoinDue ? null : "it is not in quarantine");
+        stage.Pass(15_000);
+        stage.Await(others[1].Remove(new([$"{former}"], AssertOff: false)));
+        if (isEarly)
+        {
+            stage.Pass(20_000);
+            stage.Await(host.Rejoin(RejoinKind.Automatic));
+        }
+
+        stage.World.Underlay.HealCuts();
+        stage.Pass(random.Next(3000));
+        for (int second = 0; second < 90; second++)
+        {
+            Poll(host, null);
+            stage.Pass(1000);
+        }
+
+        ulong key = others[1].Keys.Newest.Id.Fingerprint;
+        Stage.Require(key != stage.World.Secret.Fingerprint, "I13", "the key was not rotated");
+        Stage.Require(host.Keys.Find(key) is null, "I13", "the removed host has the new key");
+        Member? seen = Stage.Members(others[1]).Members.GetValueOrDefault(host.Id);
+        Stage.Require(seen?.Status != MemberStatus.Alive, "I13", "the removed host gossips");
+        output.WriteLine($"it stays out, {(host.Id == former ? "under its id" : "also under a new id")}");
+    }
+
+    public static void Clones(int nodes, ulong seed, TextWriter output)
+    {
+        (Stage stage, Host original) = BackUp(nodes, seed);
+        Host other = stage.Hosts[0] == original ? stage.Hosts[1] : stage.Hosts[0];
+        string[] before = Places(other, original.Id);
+        foreach (bool isCutOff in new[] { false, true })
+        {
+            int index = stage.Hosts.Count;
+            Host clone = new(stage.World, index, stage.World.Random.Child($"clone {index}"));
+            clone.BecomeCloneOf(original);
+            stage.Run(original, Network, $"since{index}");
+            stage.Pass(10_000);
+            stage.World.Hosts.Add(clone);
+            stage.Part(isCutOff ? [original] : []);
+            clone.Start();
+            stage.Pass(30_000);
+            Stage.Require(!Stage.Status(clone).Standing.IsRejoinDue, "R9", "a copy would rejoin by itself");
+            Rejoin(stage, clone, isCutOff ? RejoinKind.Clone : RejoinKind.Confirmed);
+            stage.World.Underlay.HealCuts();
+            stage.Pass(30_000);
+            Disks.CheckOwners(stage.World);
+            Stage.Require(Places(other, clone.Id).Length == 0, "R9", "the clone has taken something over");
+            Stage.Require(Places(other, original.Id).SequenceEqual(before), "R9", "the original has lost something");
+            Stage.Require(Down(original, "db") is null, "R9", "the original's container is down");
+            output.WriteLine($"the original is {Stage.Status(original).Standing.Phase}");
+        }
+    }
+
+    private static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)
+    {
+        Stage stage = new(nodes, seed);
+        stage.Gather();
+        Host host = stage.Hosts[stage.World.Random.Child("host").Next(nodes)];
+        stage.CreateNetwork(stage.Hosts[0], Network, "10.77.0.0/24");
+        stage.Await(host.Engine.RunAsync("web", Network, null, restartsAlways: true));
+        stage.Await(host.Engine.RunAsync("db", Network, Fixed, restartsAlways: true));
+        Stage.Ask<EndpointBound>(host, new ExposeNetwork(Network));
+        AddClient(host, "phone", 1);
+        AddClient(host, "lost", 2);
+        Converge(stage);
+        host.TakeSnapshot();
+        return (stage, host);
+    }
+
+    private static void Converge(Stage stage)
+    {
+        stage.Pass(10_000);
+        stage.Until(s_minute, stage.FindStranger, 1000);
+        Disks.CheckOwners(stage.World);
+    }
+
+    /// <summary>Restarts in between make it likely that the copy's next start has the lower epoch.</summary>
+    private static void Restore(Stage stage, Host host, SplitMix64 random)
+    {
+        for (int starts = host.IsUp ? random.Next(3) : 0; starts > 0; starts--)
+        {
+            host.Crash();
+            host.Start();
+            stage.Pass(3000);
+        }
+
+        host.LosePower();
+        stage.Pass(random.Next(20_000));
+        host.RestoreSnapshot();
+        host.Start();
+        host.Engine.Start();
+        stage.Until(s_minute, () => host.HasEntered ? null : "it does not start");
+    }
+
+    /// <summary>Does what the daemon's watch does, and passes on what is missing.</summary>
+    private static string? Poll(Host host, string? missing)
+    {
+        _ = host.Rejoin(RejoinKind.Automatic);
+        return missing;
+    }
+
+    private static void Rejoin(Stage stage, Host host, RejoinKind kind)
+    {
+        StepFailure? failure = stage.Await(host.Rejoin(kind));
+        Stage.Require(failure is null, "R9", $"the rejoin fails: {failure?.Reason}");
+    }
+
+    private static string? Down(Host host, string name) =>
+        host.Engine.Containers.Values.Single(one => one.Name == name) is { IsRunning: false } down
+            ? $"{name} does not run: {down.StartError}"
+            : null;
+
+    private static void AddClient(Host host, string name, byte key) => Stage.Ask<Acknowledged>(
+        host, new AddClient(name, [Network], new([.. Enumerable.Repeat(key, WireGuardKey.Length)]), Expires: null));
+
+    private static ImmutableArray<ClientView> Clients(Host seenBy) => ClientView.All(Stage.View(seenBy));
+
+    /// <summary>The addresses and keys of a host's clients and exposures.</summary>
+    private static string[] Places(Host seenBy, NodeId owner) =>
+    [
+        .. from one in Stage.View(seenBy).Networks.Values.SelectMany(network => network.Endpoints.Values)
+           where one.Owner == owner && !one.IsContainer
+           orderby one.Address
+           select $"{one.Record.Kind}/{Ipv4.ToText(one.Address)}/{one.Record.Client?.Key}",
+    ];
+}
