@@ -70,7 +70,8 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
         }
 
         _services.Follow(View!);
-        return EdgePlan.Of(View!, _services.All, _clientPort);
+        EdgePlan? plan = EdgePlan.Of(View!, _services.All, _clientPort);
+        return plan is null ? null : plan with { Tunnels = [.. plan.Tunnels.Select(WithServer)] };
     }
 
     protected override KernelResult Apply(EdgePlan desired)
@@ -148,11 +149,20 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
             .Concat(ports[EdgePortState.Taken].Select(port => EdgeProblems.Taken(edge, $"{port}")));
     }
 
-    private static void OnResolved(Resolved resolved)
+    private EdgeTunnel WithServer(EdgeTunnel tunnel) => tunnel with
+    {
+        Server = _sessions.GetValueOrDefault(tunnel.Edge.Key)?.Server ?? AddressText.Address(tunnel.Edge.Address),
+    };
+
+    private void OnResolved(Resolved resolved)
     {
         resolved.Session.IsResolving = false;
         resolved.Session.LookupError = resolved.Error;
         resolved.Session.Server = resolved.Address ?? resolved.Session.Server;
+        if (!Equals(resolved.Session.Server, resolved.Session.Tunnel.Server))
+        {
+            Coalesce(Pass.Change);
+        }
     }
 
     private EdgeState StateOf(EdgeRecord edge) =>
@@ -161,7 +171,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
     private Session Follow(EdgeTunnel tunnel)
     {
         Session session = _sessions.GetValueOrDefault(tunnel.Edge.Key)
-            ?? new() { Tunnel = tunnel, Server = AddressText.Address(tunnel.Edge.Address) };
+            ?? new() { Tunnel = tunnel, Server = tunnel.Server };
         session.Tunnel = tunnel;
         session.Health.Follow(tunnel.Edge);
         return session;

@@ -138,8 +138,8 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
     private static SeedName ReadAddress(string text) => SeedName.Parse(text.ToLowerInvariant()) switch
     {
         null => throw ControlException.BadRequest(
-            "the server's address is invalid: give an IPv4 address or a DNS name, as in 203.0.113.7 or "
-            + "edge.example.com:51820"),
+            "the server's address is invalid: give an IPv4 address or a DNS name, perhaps with a port from 1 to "
+            + "65535, as in 203.0.113.7 or edge.example.com:51820"),
         { Host: var host } when host.Contains(':', StringComparison.Ordinal) => throw ControlException.BadRequest(
             "an edge does not carry IPv6: give the server's IPv4 address, or a DNS name with an A record"),
         { Port: > EdgeRecord.DefaultPort and <= EdgeRecord.DefaultPort + EdgeRecord.HostsMax and var port } =>

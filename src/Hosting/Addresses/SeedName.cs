@@ -25,7 +25,10 @@ public sealed record SeedName(string Host, int Port)
     {
         if (AddressText.EndPoint(text) is { } given)
         {
-            return given.Address.Equals(IPAddress.Any) || given.Address.Equals(IPAddress.IPv6Any) ? null : new(given.Address.ToString(), given.Port);
+            bool isAny = given.Address.Equals(IPAddress.Any) || given.Address.Equals(IPAddress.IPv6Any);
+            string separator = given.AddressFamily == AddressFamily.InterNetwork ? ":" : "]:";
+            bool hasPortZero = given.Port == 0 && text.Contains(separator, StringComparison.Ordinal);
+            return isAny || hasPortZero ? null : new(given.Address.ToString(), given.Port);
         }
 
         return text.Trim().Split(':') switch

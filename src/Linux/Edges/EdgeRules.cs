@@ -20,9 +20,6 @@ internal static class EdgeRules
     /// <summary>With WireGuard's headers, such a segment fits PPPoE, DS-Lite and another WireGuard tunnel.</summary>
     private const int SegmentBytesMax = 1320;
 
-    /// <summary>Only the server's own programs arrive with Linux's initial TTL.</summary>
-    private const string IsFromOutside = "ip ttl != 64";
-
     private const string Masked = "0.0.0.0";
     private const string Links = $"\"{OverlayNames.EdgeLinkPrefix}*\"";
 
@@ -44,7 +41,7 @@ internal static class EdgeRules
                 iifname != {{device}} accept
                 ip daddr != {{EdgeAddresses.Of(tunnel.Own)}} drop
                 ip saddr {{EdgeAddresses.Server}} icmp type echo-request {{count}} drop
-                {{Lines(tcp, ports => $"{ports} {IsFromOutside} {count}")}}
+                {{Lines(tcp, ports => $"{ports} {IsFromOutside(tunnel)} {count}")}}
                 {{ForClients(tunnel, $"udp dport {tunnel.Own.ClientPort} dnat to {toClients}")}}
                 dnat to {{plan.Address}}
             }
@@ -127,6 +124,13 @@ internal static class EdgeRules
 
             """;
     }
+
+    /// <summary>
+    /// Callers on the server do not pass the provider's firewall. Its programs arrive with Linux's initial TTL, and its
+    /// containers from its own address or a private one.
+    /// </summary>
+    private static string IsFromOutside(EdgeTunnel tunnel) =>
+        $"ip ttl != 64 ip saddr != {NotPublic}" + (tunnel.Server is { } server ? $" ip saddr != {server}" : "");
 
     private static string From(EdgeTunnel tunnel) => $"iifname \"{EdgeTunnels.LinkOf(tunnel.Edge)}\"";
 

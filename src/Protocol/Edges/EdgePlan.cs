@@ -58,6 +58,9 @@ public sealed record EdgeTunnel(EdgeRecord Edge, EdgeHost Own, TransitPeer Peer,
     /// <summary>This host's port for WireGuard clients; null if none uses the edge.</summary>
     public int? ClientPort { get; init; }
 
+    /// <summary>The server's public address; null until its name is resolved.</summary>
+    public IPAddress? Server { get; init; }
+
     /// <summary>The host's address on the veth to the tunnel's namespace.</summary>
     public IPAddress HostAddress => Ipv4.ToAddress(Ipv4.ToUnit(Peer.Address) + 1);
 }

@@ -20,13 +20,14 @@ public enum EdgePortState
 /// </summary>
 public sealed class EdgePorts
 {
-    public const int QuietTicks = 240;
+    /// <summary>Leaves time for the probe and for late ticks, so that a closed port shows within 4 minutes.</summary>
+    public const int QuietTicks = 220;
 
     /// <summary>Longer than <see cref="QuietTicks"/>, so that a working port's state does not change.</summary>
     private const int ProofTicks = 360;
 
-    /// <summary>Bounds the traffic of repeated probes, however many ports there are.</summary>
-    private const int TicksBetweenProbes = 15;
+    /// <summary>Bounds the traffic of the retries that notice a failed port's return early.</summary>
+    private const int TicksBetweenRetries = 15;
     private const int ProbesAtOnceMax = 64;
 
     /// <summary>In a summary: marks a port whose visitors have come while probes failed.</summary>
@@ -35,7 +36,7 @@ public sealed class EdgePorts
     private readonly SortedDictionary<ushort, Port> _ports = [];
     private string[] _others = [];
     private long _ticks;
-    private long _nextProbe;
+    private long _nextRetry;
 
     public bool IsTesting => _ports.Values.Any(port => port.IsRequested || port.IsProbing);
 
@@ -94,11 +95,11 @@ public sealed class EdgePorts
     public ImmutableArray<ushort> Tick(bool isAutomatic)
     {
         _ticks++;
-        Port[] idle = [.. _ports.Values.Where(port => !port.IsProbing)];
-        Port[] due = [.. idle.Where(port => port.IsRequested || (isAutomatic && port.ProbedAt is null))];
-        if (due.Length == 0 && isAutomatic && _ticks >= _nextProbe)
+        Port[] idle = [.. _ports.Values.Where(port => !port.IsProbing).OrderBy(port => port.ProbedAt)];
+        Port[] due = [.. idle.Where(port => port.IsRequested || (isAutomatic && IsDue(port)))];
+        if (due.Length == 0 && isAutomatic && _ticks >= _nextRetry)
         {
-            due = [.. idle.Where(NeedsProbe).OrderBy(port => port.ProbedAt).Take(1)];
+            due = [.. idle.Where(port => port.Result != EdgePortState.Works && !IsHidden(port)).Take(1)];
         }
 
         return [.. due.Take(ProbesAtOnceMax).Select(Begin)];
@@ -130,21 +131,18 @@ public sealed class EdgePorts
         port.IsProbing = true;
         port.HasArrivedSinceProbe = false;
         port.ProbedAt = _ticks;
-        _nextProbe = _ticks + TicksBetweenProbes;
+        _nextRetry = _ticks + TicksBetweenRetries;
         return port.Range.First;
     }
 
-    private bool NeedsProbe(Port port)
+    private bool IsDue(Port port)
     {
-        bool isOld = _ticks - port.ProbedAt >= QuietTicks;
-        if (port.RejectsProbes || _others.Contains($"{port.Range}{Hidden}"))
-        {
-            return isOld;
-        }
-
         bool hasVisitors = _ticks - port.ArrivedAt < QuietTicks || _others.Contains($"{port.Range}");
-        return port.Result != EdgePortState.Works || (isOld && !hasVisitors);
+        bool isProven = hasVisitors && port.Result == EdgePortState.Works && !IsHidden(port);
+        return port.ProbedAt is null || (_ticks - port.ProbedAt >= QuietTicks && !isProven);
     }
+
+    private bool IsHidden(Port port) => port.RejectsProbes || _others.Contains($"{port.Range}{Hidden}");
 
     private EdgePortState StateOf(Port port)
     {
@@ -155,7 +153,7 @@ public sealed class EdgePorts
             return EdgePortState.Works;
         }
 
-        if (port.RejectsProbes || _others.Contains($"{port.Range}{Hidden}"))
+        if (IsHidden(port))
         {
             return isProven || isProvenElsewhere ? EdgePortState.Works : EdgePortState.Untested;
         }

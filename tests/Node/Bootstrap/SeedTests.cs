@@ -26,6 +26,8 @@ public sealed class SeedTests
     [InlineData("0.0.0.0")]
     [InlineData("192.0.2.0/24")]
     [InlineData("node:0")]
+    [InlineData("192.0.2.10:0")]
+    [InlineData("[2001:db8::1]:00")]
     [InlineData("node:65536")]
     [InlineData("a..b")]
     [InlineData("http://node")]

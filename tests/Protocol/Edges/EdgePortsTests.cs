@@ -32,7 +32,7 @@ public sealed class EdgePortsTests
         Assert.Equal(EdgePortState.Closed, State);
         Pass(20, EdgePortState.Closed, hasVisitors: true);
         Assert.Equal(EdgePortState.Works, State);
-        Assert.InRange(Pass(Hour, EdgePortState.Closed), 14, 16);
+        Assert.InRange(Pass(Hour, EdgePortState.Closed), 15, 17);
         Assert.Equal(EdgePortState.Untested, State);
 
         foreach (bool isRestarted in new[] { true, false })
@@ -73,12 +73,28 @@ public sealed class EdgePortsTests
         Assert.Equal(443, Assert.Single(_ports.Tick(isAutomatic: false)));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(48)]
+    [InlineData(500)]
+    public void Every_port_that_closes_is_reported_within_four_minutes(int count)
+    {
+        PortRange[] all = [.. Enumerable.Range(1000, count).Select(port => PortRange.Parse($"{port}/tcp")!.Value)];
+        _ports.Follow(all, "", []);
+        Pass(10, EdgePortState.Works);
+        Assert.All(all, port => Assert.Equal(EdgePortState.Works, _ports.StateOf(port)));
+
+        Pass(230, EdgePortState.Closed);
+
+        Assert.All(all, port => Assert.Equal(EdgePortState.Closed, _ports.StateOf(port)));
+    }
+
     [Fact]
-    public void Many_closed_ports_cause_no_more_repeated_probes_than_one()
+    public void Many_closed_ports_cause_no_more_retries_than_one()
     {
         _ports.Follow(Enumerable.Range(1000, 50).Select(port => PortRange.Parse($"{port}/tcp")!.Value), "", []);
         Assert.Equal(50, Pass(1, EdgePortState.Closed));
-        Assert.Equal(240, Pass(Hour, EdgePortState.Closed));
+        Assert.InRange(Pass(Hour, EdgePortState.Closed), 240, 240 + (50 * Hour / EdgePorts.QuietTicks));
     }
 
     [Fact]
