@@ -14,6 +14,9 @@ internal sealed class NameServer : INameServer
     /// <summary>Heartbeats between two checks of the sandbox; a check costs ten times as much as a heartbeat.</summary>
     public const int BeatsPerCheck = 5;
 
+    /// <summary>Checks between two comparisons of the sandbox's tables, which makes 20 s.</summary>
+    private const int ChecksPerComparison = 4;
+
     /// <summary>Heartbeats after which an exit's servers are added to resolv.conf: no other server may stand in.</summary>
     private const int BeatsBeforeExitFallback = 2;
 
@@ -43,13 +46,13 @@ internal sealed class NameServer : INameServer
     private readonly SharedParts _shared;
     private Task _applying = Task.CompletedTask;
     private int _beats;
+    private int _checks;
     private int _absences;
     private volatile bool _areRulesMissing;
     private volatile string? _error;
     private volatile bool _isProbeLost;
     private volatile IPAddress? _bypass;
     private volatile bool _isFallbackDue;
-    private bool _wasChecked;
     private bool _closed;
     private Task? _disposal;
 
@@ -229,8 +232,12 @@ internal sealed class NameServer : INameServer
 
             bool wasLost = _isProbeLost;
             _isProbeLost = !_probe.IsAnswered ?? wasLost;
-            // Only once: new rules do not help against the container's own firewall.
-            if (_isProbeLost && !wasLost)
+            bool isFirst = _checks == 0;
+            _checks++;
+            bool compares = _checks % ChecksPerComparison == 0 && _applying.IsCompleted;
+
+            // A lost probe counts only once: new rules do not help against the container's own firewall.
+            if ((_isProbeLost && !wasLost) || (compares && _rules.AreAltered()))
             {
                 ReportMissingRules();
                 return;
@@ -238,11 +245,11 @@ internal sealed class NameServer : INameServer
 
             _probe.Send();
             // Not at the first check: entrypoints that parse resolv.conf may expect Docker's one server.
-            _isFallbackDue = _wasChecked && _fallback?.IsStale(_resolver.Table) == true;
+            _isFallbackDue = !isFirst && _fallback?.IsStale(_resolver.Table) == true;
             // A service may have ended while no daemon ran, and a container may get its virtual IP's address later.
-            bool hasInherited = !_wasChecked && _virtual.FindInherited();
-            _wasChecked = true;
-            if (hasInherited || _isFallbackDue || _guard.IsStale(_resolver.Table) || _virtual.AreMissing())
+            bool hasInherited = isFirst && _virtual.FindInherited();
+            bool lacksVirtualIps = _virtual.AreMissing() || (compares && _virtual.AreAltered());
+            if (hasInherited || _isFallbackDue || _guard.IsStale(_resolver.Table) || lacksVirtualIps)
             {
                 _shared.Drifted?.Invoke(Path);
             }

@@ -27,6 +27,10 @@ public interface IGatewayKernel : IBlockingAdapter
     /// <summary>Applies the plan and also checks for drift.</summary>
     KernelResult Reconcile(GatewayPlan plan);
 
+    /// <summary>Calls back, from any thread, with the name of our bridge or of a veth of it that was deleted.</summary>
+    /// <exception cref="IOException">The kernel's events cannot be read.</exception>
+    IDisposable WatchDeletions(Action<string> deleted);
+
     /// <summary>Removes our bridge with all that belongs to it: it tries everything and reports all that failed.</summary>
     KernelResult Remove();
 

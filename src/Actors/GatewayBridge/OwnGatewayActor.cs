@@ -26,6 +26,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
     private GatewayPools _pools;
+    private IDisposable? _watch;
 
     /// <summary>An older view may lack the endpoint of the newest lease.</summary>
     private ulong _revision;
@@ -48,6 +49,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Receive<CheckPorts>(Check);
         Receive<DisconnectGatewayBridge>(Disconnect);
         Receive<Lingered>(_ => OnLingered());
+        Receive<LinkDeleted>(OnLinkDeleted);
     }
 
     protected override string Title => GatewayLinks.FullName;
@@ -69,6 +71,12 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Self.Tell(Pass.Resync);
     }
 
+    protected override void PostStop()
+    {
+        _watch?.Dispose();
+        base.PostStop();
+    }
+
     protected override bool IsAffected(MeshView former, MeshView view) => false;
 
     protected override GatewayPlan? Desire()
@@ -81,7 +89,14 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         };
     }
 
-    protected override KernelResult Apply(GatewayPlan desired) => _kernel.Reconcile(desired);
+    protected override KernelResult Apply(GatewayPlan desired)
+    {
+        IActorRef self = Self;
+        KernelResult watching = new();
+        watching.Try(KernelObject.Setting, Title, () =>
+            _watch ??= _kernel.WatchDeletions(name => self.Tell(new LinkDeleted(name), ActorRefs.NoSender)));
+        return _kernel.Reconcile(desired).Add(watching);
+    }
 
     protected override KernelResult? Change(GatewayPlan applied, GatewayPlan desired) => _kernel.Apply(desired);
 
@@ -329,6 +344,18 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         }
     }
 
+    /// <summary>Every container's end deletes a veth, which is no reason for a resync.</summary>
+    private void OnLinkDeleted(LinkDeleted link)
+    {
+        bool isWanted = link.Name == GatewayLinks.Bridge
+            ? _subnet is not null
+            : _leases.All.Values.Any(lease => GatewayLinks.NameOf(lease.Endpoint) == link.Name && !HasEnded(lease));
+        if (isWanted)
+        {
+            Self.Tell(new KernelChanged());
+        }
+    }
+
     private void OnLingered()
     {
         DropEndedReservations();
@@ -347,6 +374,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     }
 
     private sealed record Lingered;
+
+    private sealed record LinkDeleted(string Name);
 
     private sealed record ForwardingAsked(string? Failure, Action Then);
 

@@ -84,6 +84,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
     public KernelResult Reconcile(GatewayPlan plan) => Converge(plan, isIncremental: false);
 
+    public IDisposable WatchDeletions(Action<string> deleted) => _devices.WatchDeletions(deleted);
+
     public KernelResult Remove()
     {
         KernelResult result = new();

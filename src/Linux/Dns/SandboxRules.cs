@@ -39,6 +39,7 @@ public sealed class SandboxRules : IDisposable
     private static readonly IPAddress Resolver = IPAddress.Parse("127.0.0.11");
 
     private readonly NetworkNamespace _sandbox;
+    private readonly WrittenTable _table;
     private readonly Func<ImmutableArray<DnsFallback>, string[]?, bool, string> _rules;
     private readonly Socket _datagrams;
     private readonly SocketAsyncEventArgs _beat = new();
@@ -56,6 +57,7 @@ public sealed class SandboxRules : IDisposable
     {
         _engineNames = engineNames;
         _sandbox = sandbox;
+        _table = new($"ip {Table}", sandbox);
         _datagrams = datagrams;
         IPEndPoint udp = (IPEndPoint)datagrams.LocalEndPoint!;
         IPEndPoint tcp = (IPEndPoint)listener.LocalEndPoint!;
@@ -94,9 +96,11 @@ public sealed class SandboxRules : IDisposable
             Write(rewritesReplies: false);
         }
 
-        void Write(bool rewritesReplies) =>
-            NftablesRunner.Replace($"ip {Table}", _rules(fallbacks, engineNames, rewritesReplies), _sandbox);
+        void Write(bool rewritesReplies) => _table.Replace(_rules(fallbacks, engineNames, rewritesReplies));
     }
+
+    /// <summary>Finds the loss of a rule that no heartbeat or probe passes, such as that for TCP.</summary>
+    public bool AreAltered() => _table.IsAltered();
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public bool AreInstalled() => NftablesTable.Exists($"ip {Table}", _sandbox);

@@ -27,6 +27,8 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     /// <summary>The rules drop a datagram to this address, and the sender's error proves that they are in place.</summary>
     private static readonly IPEndPoint s_canary = new(ReservedRange.VirtualIpProbe, 9);
 
+    private readonly WrittenTable _table = new($"ip {Table}", sandbox);
+
     /// <summary>The rules that were installed last; null if that failed. Empty at first, so that a sandbox without VIPs costs no nftables call.</summary>
     private volatile string? _installed = "";
 
@@ -35,6 +37,9 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
 
     /// <summary>Whether something in the container has removed the rules.</summary>
     public bool AreMissing() => _installed is { Length: > 0 } && SendCanary() == SocketError.Success;
+
+    /// <summary>Also finds the loss of a single rule, which the canary passes by.</summary>
+    public bool AreAltered() => _installed is { Length: > 0 } && _table.IsAltered();
 
     /// <summary>Looks for an earlier server's rules, which the next <see cref="Apply"/> then replaces.</summary>
     public bool FindInherited()
@@ -63,7 +68,7 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     {
         KernelResult result = new();
         string wanted = addresses.IsEmpty ? "" : Rules(addresses);
-        bool wereRemoved = AreMissing();
+        bool wereRemoved = AreMissing() || AreAltered();
         if (wanted == _installed && !wereRemoved)
         {
             return result;
@@ -116,7 +121,7 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
             return;
         }
 
-        NftablesRunner.Replace($"ip {Table}", rules, sandbox);
+        _table.Replace(rules);
         KeepHalfClosedConnections();
         DeleteStaleUdpFlows(sandbox, addresses);
     }

@@ -1,6 +1,8 @@
 using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
+using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Routes;
@@ -63,6 +65,26 @@ public sealed class GatewayDevices(GatewayHost host)
     /// <summary>The host ends of the veths, by name.</summary>
     public IReadOnlyDictionary<string, Link> Ports() =>
         Links.List().Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name)).ToDictionary(link => link.Name);
+
+    /// <summary>Reports the name of the bridge or of a veth when it is deleted, by this daemon too.</summary>
+    public IDisposable WatchDeletions(Action<string> deleted)
+    {
+        NetworkMonitor monitor = NetworkMonitor.Open(host.Namespace);
+        ListenAsync().ObserveLoop("the monitor of the gateway bridge");
+        return monitor;
+
+        async Task ListenAsync()
+        {
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            {
+                if (happened is NetworkEvent.LinkDeleted { Link.Name: var name }
+                    && (name == GatewayLinks.Bridge || GatewayLinks.IsName(name)))
+                {
+                    deleted(name);
+                }
+            }
+        }
+    }
 
     /// <summary>Removes the veths that belong to no lease.</summary>
     public void RemoveUnknown(GatewayPlan plan, IReadOnlyDictionary<string, Link> ports, KernelResult result)

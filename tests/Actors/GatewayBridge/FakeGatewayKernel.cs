@@ -55,6 +55,14 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
         return Stand("reconcile", plan, drift);
     }
 
+    public Action<string>? Deleted { get; private set; }
+
+    public IDisposable WatchDeletions(Action<string> deleted)
+    {
+        Deleted = deleted;
+        return default(CancellationTokenRegistration);
+    }
+
     public KernelResult Remove()
     {
         Calls.Add("remove");

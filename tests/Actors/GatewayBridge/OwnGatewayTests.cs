@@ -318,6 +318,24 @@ public sealed class OwnGatewayTests : ActorTestKit
         Assert.Equal("restored table ip meshnet_gwbridge", Repairs("gateway").Last);
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    public void A_deleted_link_is_restored_at_once_unless_its_container_has_ended(int container, int resyncs)
+    {
+        Connect(1, 101);
+        Connect(2, 102);
+        _kernel.Processes.Remove(102);
+        _kernel.Calls.Clear();
+
+        _kernel.Deleted!(container == 0 ? GatewayLinks.Bridge : GatewayLinks.NameOf(Mesh.Endpoint(container)));
+        Advance(TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(resyncs, _kernel.Calls.Count);
+    }
+
     [Fact]
     public void Removing_the_rules_of_a_container_that_ended_unannounced_is_no_repair()
     {

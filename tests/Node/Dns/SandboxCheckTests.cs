@@ -17,6 +17,8 @@ public sealed class SandboxCheckTests : IDisposable
     [InlineData("flush ruleset", true, true)]
     [InlineData("delete table ip meshnet", true, false)]
     [InlineData("flush chain ip meshnet queries", true, false)]
+    [InlineData("flush chain ip meshnet foreign", true, false)]
+    [InlineData("flush chain ip meshnet-services forwarded", false, true)]
     [InlineData("delete table ip meshnet-services", false, true)]
     [InlineData("flush table ip meshnet-services", false, true)]
     public async Task Removed_rules_are_reported_and_restored(string removal, bool lacksDns, bool lacksVirtualIps)

@@ -23,6 +23,8 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public KernelResult Reconcile(GatewayPlan plan) => new();
 
+    public IDisposable WatchDeletions(Action<string> deleted) => default(CancellationTokenRegistration);
+
     public KernelResult Remove() => new();
 
     public KernelResult ReconcileEngineGateway(EngineGateway gateway) => new();
