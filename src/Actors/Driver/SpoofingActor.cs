@@ -9,10 +9,10 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
 {
     private const int ReadsPerTickMax = 10;
 
-    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>The filter lists a port for a minute after a drop, so a longer listing means repeated drops.</summary>
-    private static readonly TimeSpan SingleBurstMax = TimeSpan.FromSeconds(70);
+    /// <summary>Well below <see cref="TickInterval"/>, so that the second read sees drops that go on.</summary>
+    private static readonly TimeSpan SingleBurstMax = TimeSpan.FromSeconds(2);
 
     private readonly ISpoofingFilter _filter;
     private readonly ProblemReporter _problems = new(Context.System);
@@ -83,15 +83,15 @@ public sealed class SpoofingActor : MatchingActor, IWithTimers, IBlocks
             TimeSpan now = Context.System.Scheduler.MonotonicClock;
             ImmutableSortedDictionary<string, Listing>? before = _ports.GetValueOrDefault(network);
             _ports[network] = _filter.SpoofingPorts(network).ToImmutableSortedDictionary(
-                port => port,
-                port => new Listing(before?.GetValueOrDefault(port)?.First ?? now, now),
+                port => port.Key,
+                port => new Listing(before?.GetValueOrDefault(port.Key)?.First ?? (now - port.Value), now - port.Value),
                 StringComparer.Ordinal);
         }
     }
 
     private sealed record Tick;
 
-    /// <summary>The first and the last of the consecutive reads in which the filter listed a port.</summary>
+    /// <summary>When a port had its latest drop, as of the first and the last read that listed it.</summary>
     private sealed record Listing(TimeSpan First, TimeSpan Last);
 }
 
@@ -102,7 +102,7 @@ public interface ISpoofingFilter : IBlockingAdapter
     /// <exception cref="IOException">They cannot be listed.</exception>
     ImmutableArray<NetworkId> Overlays();
 
-    /// <summary>The names of the ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
+    /// <summary>The ports that have had a frame dropped within the last minute, and how long ago.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    ImmutableSortedSet<string> SpoofingPorts(NetworkId network);
+    ImmutableSortedDictionary<string, TimeSpan> SpoofingPorts(NetworkId network);
 }

@@ -44,7 +44,7 @@ public static class DataPathProblems
     {
         MessageHasAdvice = true,
         Help = "This is typical for keepalived, VPN gateways and nested containers. The problem ends about a minute after the last dropped frame."
-            + " On a single-interface network, it is a notice for the first 70 s, because a moved default route"
-            + " usually costs only a few frames.",
+            + " On a single-interface network, one short burst is only a notice, because a moved default route"
+            + " usually costs a few frames.",
     };
 }

@@ -9,7 +9,7 @@ public sealed class SpoofingFilter(OverlayHost host) : ISpoofingFilter
 {
     public ImmutableArray<NetworkId> Overlays() => [.. OverlayKernel.List(host)];
 
-    public ImmutableSortedSet<string> SpoofingPorts(NetworkId network)
+    public ImmutableSortedDictionary<string, TimeSpan> SpoofingPorts(NetworkId network)
     {
         using OverlayNetwork overlay = host.Open(network.ToString());
         return overlay.SpoofingPorts();

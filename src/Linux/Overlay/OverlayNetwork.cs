@@ -153,7 +153,8 @@ public sealed class OverlayNetwork : IDisposable
 
     /// <summary>The ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public ImmutableSortedSet<string> SpoofingPorts() => Read(hidden => hidden.Spoofing.Spoofers(), absent: []);
+    public ImmutableSortedDictionary<string, TimeSpan> SpoofingPorts() =>
+        Read(hidden => hidden.Spoofing.Spoofers(), absent: ImmutableSortedDictionary<string, TimeSpan>.Empty);
 
     /// <summary>The MACs of the multicast groups that containers of this host listen to; none where the network has no multicast.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>

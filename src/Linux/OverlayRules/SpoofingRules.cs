@@ -15,6 +15,9 @@ internal static class SpoofingRules
     /// <summary>The ports that had a frame dropped within the last minute. The kernel maintains it.</summary>
     public const string Spoofers = "spoofers";
 
+    /// <summary>That of <see cref="Spoofers"/> in <see cref="Body"/>.</summary>
+    public static readonly TimeSpan SpoofersTimeout = TimeSpan.FromMinutes(1);
+
     private const string Ports = "ports";
     private const string Macs = "macs";
     private const string IPv4 = "stations";

@@ -1,3 +1,4 @@
+using System.Text;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
@@ -35,8 +36,22 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     public bool Passes(OverlayPlan plan, OverlayLink endpoint) =>
         _table.Read() is not { } rules || SpoofingRules.Elements(plan, [endpoint]).All(set => set.Value.IsSubsetOf(rules.ElementsOf(set.Key)));
 
+    /// <summary>The time since each port's last drop. This is polled, so it reads only that one set.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public ImmutableSortedSet<string> Spoofers() => _table.Read()?.ElementsOf(SpoofingRules.Spoofers) ?? [];
+    public ImmutableSortedDictionary<string, TimeSpan> Spoofers()
+    {
+        using NftablesSocket socket = new(hidden);
+        TableName table = TableName.Parse(SpoofingRules.Table);
+        IEnumerable<SetElement> elements = socket.FindTable(table) is null
+            ? []
+            : socket.List(NftablesConstants.NFT_GETSETELEM, table, SpoofingRules.Spoofers)
+                .SelectMany(SetElement.ReadAll);
+        return elements.GroupBy(element => Encoding.ASCII.GetString(element.Key).TrimEnd('\0'))
+            .ToImmutableSortedDictionary(
+                port => port.Key,
+                port => SpoofingRules.SpoofersTimeout - TimeSpan.FromMilliseconds(port.Max(one => one.Expiration)),
+                StringComparer.Ordinal);
+    }
 
     private string? Write(OverlayPlan plan)
     {

@@ -22,6 +22,9 @@ public sealed class PlainPathTests : ActorTestKit
     private Func<NodeId, bool> _losesPacketsTo = _ => false;
     private ImmutableSortedSet<string> _spoofing = [];
 
+    /// <summary>Null while the drops go on.</summary>
+    private TimeSpan? _lastDrop;
+
     public PlainPathTests()
     {
         foreach (NodeId self in new[] { s_first, s_second })
@@ -120,10 +123,15 @@ public sealed class PlainPathTests : ActorTestKit
         for (int burst = 0; burst < 2; burst++)
         {
             _spoofing = [OverlayLinks.NameOf(Mesh.Endpoint(3))];
-            Advance(TimeSpan.FromSeconds(70));
+            _lastDrop = Sys.Scheduler.MonotonicClock;
+            Advance(TimeSpan.FromSeconds(55));
             Assert.Equal(first, Assert.Single(ProblemBoard.Of(Sys).Reported).Type.Severity);
 
-            Advance(TimeSpan.FromSeconds(30));
+            _spoofing = [];
+            Advance(TimeSpan.FromSeconds(10));
+            _spoofing = [OverlayLinks.NameOf(Mesh.Endpoint(3))];
+            _lastDrop = null;
+            Advance(TimeSpan.FromSeconds(10));
             Assert.Equal(Severity.Warning, Assert.Single(ProblemBoard.Of(Sys).Reported).Type.Severity);
 
             _spoofing = [];
@@ -210,7 +218,9 @@ public sealed class PlainPathTests : ActorTestKit
 
         public ImmutableArray<NetworkId> Overlays() => [Mesh.Demo];
 
-        public ImmutableSortedSet<string> SpoofingPorts(NetworkId network) => test._spoofing;
+        public ImmutableSortedDictionary<string, TimeSpan> SpoofingPorts(NetworkId network) =>
+            test._spoofing.ToImmutableSortedDictionary(
+                port => port, _ => (test.Sys.Scheduler.MonotonicClock - test._lastDrop) ?? TimeSpan.Zero);
     }
 
     private sealed class Listener(Action close) : IProbeListener

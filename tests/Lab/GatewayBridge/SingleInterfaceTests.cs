@@ -197,6 +197,44 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         Assert.False((await Nat[Edge].In("mover", ping)).Ok);
     }
 
+    [Fact]
+    public async Task Drops_that_go_on_fail_the_check()
+    {
+        await Create("steady");
+        await Serve(Edge, "floater", "--network", "steady", "--cap-add", "NET_ADMIN");
+        await Shell(Edge, "docker exec floater ip address add 10.255.0.9/32 dev eth0");
+
+        await Shell(Edge, "docker exec -d floater ping -i 0.2 -I 10.255.0.9 203.0.113.10");
+
+        await Eventually.Becomes(
+            "the check fails",
+            () => Nat[Edge].MeshNet("status", "--check"),
+            check => !check.Ok && check.Stdout.Contains("spoofed-frames-dropped", StringComparison.Ordinal),
+            TimeSpan.FromSeconds(20));
+        await Shell(Edge, "docker rm -f floater");
+        await Eventually.Prints(
+            "the check passes", () => Nat[Edge].MeshNet("status", "--check"), _ => true, NatLab.Timeout);
+    }
+
+    /// <summary>Three times, because the periodic pass, which comes every 30 s, may happen to be due once.</summary>
+    [Fact]
+    public async Task A_deleted_gateway_bridge_or_link_is_back_at_once()
+    {
+        await Create("mended");
+        await Serve(Edge, "caller", "--network", "mended");
+        const string Link = "$(ip -o link | grep -o 'mng[0-9a-f]*')";
+
+        foreach (string link in new[] { "mn_gwbridge", Link, "mn_gwbridge" })
+        {
+            await Shell(Edge, $"for link in {link}; do ip link delete $link; done");
+            await Eventually.Prints(
+                $"{link} is back",
+                () => Nat[Edge].In("caller", "ping", "-c1", "-W1", "203.0.113.10"),
+                _ => true,
+                TimeSpan.FromSeconds(5));
+        }
+    }
+
     private Task Create(string name, params string[] options) =>
         Nat.CreateNetwork(Edge, name, ["-o", "single-interface=true", .. options]);
 
