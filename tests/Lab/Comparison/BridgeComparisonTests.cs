@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Lab.Tests.Oracle;
 
 namespace MeshNet.Lab.Tests.Comparison;
@@ -72,6 +73,26 @@ public sealed class BridgeComparisonTests(DockerLab lab) : LabTest(lab)
         Task<CommandResult> Fetch() => Lab.Outside("curl", "-sS", "-m", "3", $"http://{Node2.Address}:8080/");
 
         async Task Disconnect(string network) => _ = (await Node2.Docker("network", "disconnect", network, "web")).Output;
+    }
+
+    /// <summary>The generated hosts allow an edge the same. No mesh network takes part.</summary>
+    [Fact]
+    public async Task On_the_bridge_a_containers_udp_call_takes_its_peer_from_the_owner_of_that_port()
+    {
+        await Node1.RunIdle("owner", "-p", "9000:9000/udp");
+        await Node1.RunIdle("caller");
+        using Socket caller = await NamespaceSocket.OpenUdp(await Node1.NetworkNamespaceOf("caller"));
+        using Socket peer = await NamespaceSocket.OpenUdp(Lab.OutsideNamespace);
+        using CancellationTokenSource timeout = new(LabTimeout.With(TimeSpan.FromSeconds(10)));
+        caller.Bind(new IPEndPoint(IPAddress.Any, 9000));
+        peer.Bind(IPEndPoint.Parse("203.0.113.10:0"));
+
+        await caller.SendToAsync(new byte[1], peer.LocalEndPoint!);
+        SocketReceiveFromResult call = await peer.ReceiveFromAsync(new byte[8], peer.LocalEndPoint!, timeout.Token);
+        await peer.SendToAsync(new byte[2], IPEndPoint.Parse($"{Node1.Address}:9000"));
+
+        Assert.Equal($"{Node1.Address}:9000", $"{call.RemoteEndPoint}");
+        Assert.Equal(2, await caller.ReceiveAsync(new byte[8], timeout.Token));
     }
 
     [LongFact]

@@ -103,14 +103,16 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
     private async Task<Finding[]> JudgeStatus(bool isBroken)
     {
         List<(string Code, string Text)> problems = [];
+        List<(string Code, string Text)> notices = [];
         foreach (LabHost host in Topology.Members.Select(number => lab.Hosts[number - 1]))
         {
             string json = await host.AskMesh("status");
-            problems.AddRange(json.Length == 0
-                ? [("no answer", host.Name)]
-                : from problem in JsonNode.Parse(json)!["ProblemDetails"]!.AsArray()
-                  where $"{problem["Severity"]}" != "notice"
-                  select ($"{problem["Code"]}", $"{host.Name}: {problem["Message"]}"));
+            problems.AddRange(json.Length == 0 ? [("no answer", host.Name)] : Read("ProblemDetails"));
+            notices.AddRange(json.Length == 0 ? [] : Read("NoticeDetails"));
+
+            IEnumerable<(string, string)> Read(string list) =>
+                from problem in JsonNode.Parse(json)![list]!.AsArray()
+                select ($"{problem["Code"]}", $"{host.Name}: {problem["Message"]}");
         }
 
         // The problem outlasts a copy's stop, because the copy may come back.
@@ -127,7 +129,7 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
 
         return
         [
-            .. from problem in problems
+            .. from problem in problems.Concat(notices.Where(notice => !Model.Explains(world, notice.Code)))
                where world.Rival is null || !s_conflictCodes.Contains(problem.Code)
                select new Finding($"status has {problem.Code}", problem.Text, problem.Text.Split(' ', ',', ':')),
         ];

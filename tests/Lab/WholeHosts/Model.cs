@@ -35,6 +35,23 @@ internal static class Model
            select new Owner(container, mapping),
     ];
 
+    /// <summary>Whether what was drawn calls for a notice: docs/reference/notices.md.</summary>
+    public static bool Explains(World world, string notice) => notice switch
+    {
+        "egress-refused" or "egress-lookup-refused" => world.Containers.Any(one => one.Egress is not null),
+        "ingress-closed-on-public-hosts" or "ingress-ipv6-proxied" =>
+            world.Containers.Append(world.Rival).Any(one => one?.Ingress.Length > 0),
+
+        // docs/concepts/bridge-differences.md: the default route has moved to such a network.
+        "spoofed-frames-dropped" =>
+            world.Running.SelectMany(one => one.Networks).Any(network => network.Shape == Shape.OneInterface),
+
+        // These last for an hour, and so outlive their seed: they follow from a network with IPv6, a crash, a prune of
+        // a network that other hosts use, and a labelled start on a busy machine.
+        "ipv6-without-egress" or "endpoint-cleaned-up" or "network-removal-refused" or "label-attached-late" => true,
+        _ => false,
+    };
+
     /// <summary>Published ports and ingress: docs/concepts/bridge-differences.md, docs/guides/ingress.md.</summary>
     private static IEnumerable<Probe> AtHost(World world, Client client, int host, Port port)
     {
@@ -80,7 +97,10 @@ internal static class Model
         }
     }
 
-    /// <summary>The containers that call the internet's peer through the edge, whose NAT keeps their port.</summary>
+    /// <summary>
+    /// The containers that call the internet's peer through the edge, whose NAT keeps their port. Docker's bridge does
+    /// the same, as <see cref="Comparison.BridgeComparisonTests"/> shows.
+    /// </summary>
     private static IEnumerable<string> CallersThrough(World world, Client client, int host, Port port) =>
         from container in world.Containers
         where client == Client.Internet && host == Topology.Edge && container.Egress == EgressModel.ThroughEdge
@@ -92,7 +112,13 @@ internal static class Model
         owner.Container.Host == host
         && client.IsAtHome == Topology.IsAtHome(host)
         && owner.Container.CallsPeerFrom(owner.Mapping.Target)
-        && owner.Container.Ingress.Any(mapping => mapping.Port.IsUdp && mapping.Target == owner.Mapping.Target);
+        && owner.Container.Ingress.Any(mapping => mapping.Port.IsUdp
+            && mapping.Target == owner.Mapping.Target
+            && SeesSamePeerAs(host).Any(other => mapping.OpensOn(other, owner.Container)));
+
+    /// <summary>On the other side of the home's NAT, a peer has another address.</summary>
+    private static IEnumerable<int> SeesSamePeerAs(int host) =>
+        Topology.Hosts.Where(other => other != host && Topology.IsAtHome(other) == Topology.IsAtHome(host));
 
     private static int Distance(int host, int other) =>
         host == other ? 0 : Topology.IsAtHome(host) && Topology.IsAtHome(other) ? 1 : 2;
