@@ -178,7 +178,14 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     {
         foreach (KernelFault fault in result.Faults.Except(Faults))
         {
-            Log.Warning("{0}: {1}", LogFields.Says(Title), fault.Message);
+            if (fault.Object == KernelObject.Engine)
+            {
+                Log.Info("{0}: {1}", LogFields.Says(Title), fault.Message);
+            }
+            else
+            {
+                Log.Warning("{0}: {1}", LogFields.Says(Title), fault.Message);
+            }
         }
 
         HashSet<(KernelObject, string)> replaced = [.. result.Faults.Select(fault => (fault.Object, fault.Key))];

@@ -20,6 +20,9 @@ public sealed class DockerActor : WorkQueueActor
     private const string ListKey = "/list";
     private const string EndedKey = "/ended";
 
+    /// <summary>With the default back-off, this many attempts to connect take about a minute.</summary>
+    private const int FailuresAtBootMax = 35;
+
     /// <summary>A container run with <c>--rm</c> is gone after this delay and needs no lookup.</summary>
     private static readonly TimeSpan s_lookupDelay = TimeSpan.FromMilliseconds(200);
 
@@ -294,14 +297,24 @@ public sealed class DockerActor : WorkQueueActor
         _stream.Dispose();
         _stream = null;
         Queue.Remove(ListKey);
-        if (Queue.Failed(ConnectKey, Now, _options.Reconnect) == 1)
-        {
-            _log.Warning("{0}", reason);
-        }
-
+        LogLoss(reason, Queue.Failed(ConnectKey, Now, _options.Reconnect));
         _status = _status with { Reachable = false, Error = reason };
         ReportProblems();
         Publish(new EngineAway());
+    }
+
+    /// <summary>At a boot the daemon starts before dockerd, so waiting for that is no warning at first.</summary>
+    private void LogLoss(string reason, int failures)
+    {
+        bool wasConnected = _status.Version.Length > 0;
+        if (failures == (wasConnected ? 1 : FailuresAtBootMax))
+        {
+            _log.Warning("{0}", reason);
+        }
+        else if (failures == 1)
+        {
+            _log.Info("waiting for Docker: {0}", reason);
+        }
     }
 
     private void ListSoon() => Queue.AddAt(ListKey, Now + _options.ListDelay);

@@ -28,6 +28,19 @@ public sealed class ConnectionTests : EngineTestKit
     }
 
     [Fact]
+    public void An_engine_that_starts_after_the_daemon_causes_no_warning_unless_it_stays_away()
+    {
+        Sys.EventStream.Subscribe(TestActor, typeof(Akka.Event.Warning));
+        Engine.Away = true;
+        Start();
+
+        Advance(TimeSpan.FromSeconds(30));
+        ExpectNoMsg(TimeSpan.Zero);
+        Advance(TimeSpan.FromSeconds(60));
+        Assert.Contains("no Docker daemon listens", $"{ExpectMsg<Akka.Event.Warning>().Message}");
+    }
+
+    [Fact]
     public void Attempts_to_reach_the_engine_become_rarer()
     {
         Engine.Away = true;

@@ -19,10 +19,12 @@ public sealed class BootAddressTests(DockerLab lab) : LabTest(lab)
 
         Dictionary<string, string> before = await Addresses();
         _ = (await Lab.Script("crash", ["2"])).Output;
+        int logged = Node2.Log.Length;
         _ = (await Lab.Script("boot", ["2"], TimeSpan.FromMinutes(2))).Output;
         _ = (await Node2.Docker("container", "prune", "-f")).Output;
         Dictionary<string, string> after = await Addresses();
 
+        Assert.DoesNotMatch("WARNING.*docker.sock", Node2.Log[logged..]);
         Assert.Equal(before.Values.Order(), after.Values.Order());
         Assert.All(before.Where(one => Node2.NamesContainers || !one.Key.StartsWith("loose", StringComparison.Ordinal)),
             one => Assert.Equal(one.Value, after[one.Key]));
