@@ -22,16 +22,10 @@ public sealed class CliContext
 
     public Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs" };
 
-    /// <summary>Whether a person reads the output. Scripts parse what goes to a pipe or a file, so that keeps its lines and columns.</summary>
+    /// <summary>Whether a person reads the output. A pipe gets every line and column, in the same words.</summary>
     public Predicate<TextWriter> IsTerminal { get; init; } = TerminalWriter.IsTerminal;
 
     public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
-
-    /// <summary>On a terminal, replaces the jargon in the daemon's description of a path. Scripts match it.</summary>
-    public string Reword(TextWriter output, string path) => !IsTerminal(output) ? path : path
-        .Replace(" in clear", " unencrypted", StringComparison.Ordinal)
-        .Replace(" clear to ", " unencrypted to ", StringComparison.Ordinal)
-        .Replace("VNI ", "VXLAN network number ", StringComparison.Ordinal);
 
     /// <summary>Prints a value as JSON if that was asked for, else by <paramref name="print"/>.</summary>
     public void Show<T>(ParseResult parsed, T value, JsonTypeInfo<T> type, Action<TextWriter> print)

@@ -7,5 +7,8 @@ namespace MeshNet.Contracts;
 /// <param name="Fault">Null if the step is healthy.</param>
 public sealed record TraceStep(string Node, string Matter, string Seen, Finding? Fault)
 {
+    /// <summary>The address and port to which this step has connected; null for any other step.</summary>
+    public string? Address { get; init; }
+
     public static TraceStep Of(string node, string matter, string seen, Problem? fault) => new(node, matter, seen, fault is null ? null : Finding.Of(fault));
 }

@@ -23,7 +23,7 @@ public sealed class PrefixTests(BuiltPackages packages) : IAsyncLifetime
         await Prepare();
         string before = await Run(Traces);
         await Install();
-        string host = await Run($"{Meshnet} status | grep ^node:");
+        string host = await Run($"{Meshnet} status | grep ^host:");
 
         await _machine.Reboot();
         Assert.False((await _machine.Shell("touch /usr/written")).Ok);
@@ -120,7 +120,7 @@ public sealed class PrefixTests(BuiltPackages packages) : IAsyncLifetime
             () => _machine.Shell("docker exec client ping -c 1 -W 1 web"),
             _ => true,
             TimeSpan.FromMinutes(1));
-        Assert.Equal(host, await Run($"{Meshnet} status | grep ^node:"));
+        Assert.Equal(host, await Run($"{Meshnet} status | grep ^host:"));
         await Run("grep '# mine' /etc/meshnet/meshnet.conf");
     }
 }

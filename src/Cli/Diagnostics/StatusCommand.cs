@@ -56,7 +56,7 @@ public static class StatusCommand
         {
             if (reply.Answer is { } status)
             {
-                PrintLine(output, reply.Host, WithProblemCount(status));
+                PrintLine(output, reply.Host, status);
             }
             else
             {
@@ -68,7 +68,7 @@ public static class StatusCommand
         AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
     }
 
-    /// <summary>For scripts: each host's line as it arrives, in the order and with the values of earlier versions.</summary>
+    /// <summary>For scripts: each host's line as it arrives.</summary>
     private static async Task StreamAllAsync(
         CliContext context, AllHosts hosts, ParseResult parsed, StatusLines lines, CancellationToken cancellation)
     {
@@ -84,8 +84,8 @@ public static class StatusCommand
 
     private static void PrintLine(TextWriter output, string host, StatusReport status) => output.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
-        $"{host}: {status.State}; hosts alive: {status.NodesAlive} of {status.NodesKnown}, networks: {status.Networks}, endpoints: {status.Endpoints}, "
-        + $"docker: {status.Docker}"));
+        $"{host}: {StateOf(status)}; hosts alive: {status.NodesAlive} of {status.NodesKnown}, "
+        + $"networks: {status.Networks}, endpoints: {status.Endpoints}, docker: {status.Docker}"));
 
     /// <summary>Prints each problem once, with all hosts that report it.</summary>
     private static void PrintProblems(
@@ -111,7 +111,6 @@ public static class StatusCommand
     /// <summary>True for "3 of 3 hosts together".</summary>
     private static bool IsComplete(string admin) => admin.Split(' ') is [string together, "of", string hosts, ..] && together == hosts;
 
-    /// <param name="isTerminal">If not, a script may read the lines, and they keep the labels and values of earlier versions.</param>
     private static void Print(TextWriter output, StatusLines lines, StatusReport status, bool isTerminal)
     {
         ImmutableArray<ProblemDetail> problems = status.ListProblems();
@@ -125,28 +124,31 @@ public static class StatusCommand
             output.WriteLine();
         }
 
-        PrintFacts(lines, isTerminal ? WithProblemCount(status) : status, isTerminal);
+        PrintFacts(lines, status, isTerminal);
     }
 
     /// <summary>A person would take the state "ready" to mean that nothing is wrong.</summary>
-    private static StatusReport WithProblemCount(StatusReport status) => status.State == HostState.Ready && status.ListProblems().Length is > 0 and int count
-        ? status with { State = count == 1 ? "running, with 1 problem" : $"running, with {count} problems" }
-        : status;
+    private static string StateOf(StatusReport status) => (status.State, status.ListProblems().Length) switch
+    {
+        (HostState.Ready, 1) => $"{status.State} (1 problem)",
+        (HostState.Ready, > 1 and int count) => $"{status.State} ({count} problems)",
+        _ => status.State,
+    };
 
     private static void PrintFacts(StatusLines lines, StatusReport status, bool isTerminal)
     {
         void Line(string label, string value) => lines.Line(label, value);
 
         Line("meshnet", status.Version);
-        Line("state", status.State);
+        Line("state", StateOf(status));
         if (status.NodeId.Length > 0)
         {
-            Line(isTerminal ? "host" : "node", $"{status.Node} ({status.NodeId})");
-            Line(isTerminal ? "mesh" : "cluster", status.ClusterId);
+            Line("host", $"{status.Node} ({status.NodeId})");
+            Line("mesh", status.ClusterId);
             Line("address", status.Address);
             Line("underlay", status.Underlay);
             Line("mtu", status.Mtu == 0 ? "not known" : string.Create(CultureInfo.InvariantCulture, $"{status.Mtu} in containers{Describe(status.NarrowPaths)}"));
-            Line(isTerminal ? "hosts" : "nodes", string.Create(CultureInfo.InvariantCulture, $"{status.NodesAlive} alive of {status.NodesKnown}"));
+            Line("hosts", $"{status.NodesAlive} alive of {status.NodesKnown}");
             Line("networks", status.Networks.ToString(CultureInfo.InvariantCulture));
             Line("endpoints", status.Endpoints.ToString(CultureInfo.InvariantCulture));
         }
@@ -156,7 +158,7 @@ public static class StatusCommand
             Line("fast path", status.FastPath);
         }
 
-        PrintLists(lines, status, isTerminal);
+        PrintLists(lines, status);
         if (status.Admin is { } admin && !(isTerminal && IsComplete(admin)))
         {
             Line("admin", isTerminal ? $"{admin} (the admin cluster serves --all, trace and the web page; containers do not need it)" : admin);
@@ -169,11 +171,11 @@ public static class StatusCommand
         lines.End();
     }
 
-    private static void PrintLists(StatusLines lines, StatusReport status, bool isTerminal)
+    private static void PrintLists(StatusLines lines, StatusReport status)
     {
         int direct = status.Paths.Count(path => path.Reason.Length == 0);
         lines.List(
-            isTerminal ? "path" : "way",
+            "path",
             [.. status.Paths.Select(path => $"{path.Network} to {path.Host}: {Describe(path)}")],
             $"{direct} direct, {status.Paths.Length - direct} through VXLAN");
         lines.List(

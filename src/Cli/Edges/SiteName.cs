@@ -47,6 +47,22 @@ public static class SiteName
             + "correct its DNS record, or trace EDGE:PORT");
     }
 
+    /// <summary>The URL that the text stands for. A site's bare name stands for its front page.</summary>
+    /// <param name="target">What <see cref="ToTargetAsync"/> has made of the text.</param>
+    /// <returns>Null if the text names only a port.</returns>
+    public static Uri? ToUrl(string text, string target)
+    {
+        bool isBareName = target != text && !text.Contains(':', StringComparison.Ordinal)
+            && !text.Contains('@', StringComparison.Ordinal);
+        string url = target.Split(':')[^1] switch
+        {
+            "80" when isBareName => $"http://{text}",
+            "443" when isBareName => $"https://{text}",
+            _ => text,
+        };
+        return Uri.TryCreate(url, UriKind.Absolute, out Uri? site) && site.Scheme is "http" or "https" ? site : null;
+    }
+
     private static async Task<bool> IsHostAsync(DaemonClient daemon, string name, CancellationToken cancellation)
     {
         NodeRow[] hosts =

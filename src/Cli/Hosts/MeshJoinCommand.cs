@@ -43,7 +43,7 @@ internal static class MeshJoinCommand
             JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!, parsed.GetValue(external)!);
             Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false);
             TextWriter output = parsed.InvocationConfiguration.Output;
-            Array.ForEach(context.Reword(output, answer.Message).Split('\n'), output.WriteLine);
+            Array.ForEach(answer.Message.Split('\n'), output.WriteLine);
         }));
         return command;
     }

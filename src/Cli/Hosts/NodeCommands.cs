@@ -106,7 +106,7 @@ public static class NodeListCommand
             {
                 node.Id[..8] + (node.Self ? " *" : ""),
                 node.Name,
-                node.Status,
+                node.DescribeStatus(),
                 node.Voter ? "yes" : "no",
                 node.Address,
                 node.Vtep,
@@ -124,13 +124,6 @@ public static class NodeListCommand
         string voters = epoch.Voters == 1 ? "voter" : "voters";
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"epoch {epoch.Epoch}, {epoch.Voters} {voters}"));
         PrintRemovals(output, epoch);
-
-        // Scripts read the column STATUS, so it keeps the values of earlier versions.
-        foreach (NodeRow node in nodes.Where(node => node.BeingRemoved))
-        {
-            // Its replacement may have the same name.
-            output.WriteLine(HostReplies.DescribeRemoval($"{node.Name} ({node.Id[..8]})"));
-        }
     }
 
     private static void PrintRemovals(TextWriter output, EpochRow epoch)

@@ -23,7 +23,12 @@ internal static class NodeOverview
 
     public static string RoundTripOf(NodeRow node) => node.RoundTripMs is not null ? node.ToPath().DescribeRoundTrip() : "-";
 
-    public static string EncryptionOf(NodeRow node) => node.Encryption.Length > 0 ? node.Encryption : "-";
+    public static string EncryptionOf(NodeRow node) => node.Encryption switch
+    {
+        "" => "-",
+        PathSummary.Clear => "unencrypted",
+        string other => other,
+    };
 
     private static string[] Cells(NodeRow node) =>
     [
@@ -33,7 +38,7 @@ internal static class NodeOverview
         IPEndPoint.TryParse(node.Address, out IPEndPoint? gossip) ? $"{gossip.Address}" : node.Address,
         node.Self ? "this host" : PathOf(node),
         RoundTripOf(node),
-        node.Encryption == PathSummary.Clear ? "unencrypted" : EncryptionOf(node),
+        EncryptionOf(node),
         node.Version.Split('+')[0],
     ];
 }

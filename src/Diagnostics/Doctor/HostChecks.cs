@@ -38,7 +38,8 @@ public static class HostChecks
                where node.IsMember() && node.Encryption.Length > 0
                group node.Name by node.Encryption into same
                orderby same.Key == PathSummary.Clear
-               select $"traffic to {Printable.List([.. same])} is {(same.Key == PathSummary.Clear ? "in clear" : "inside WireGuard")}",
+               let protection = same.Key == PathSummary.Clear ? "unencrypted" : "inside WireGuard"
+               select $"traffic to {Printable.List([.. same])} is {protection}",
             .. nodes.Where(node => node.IsMember() && node.Path == PathSummary.None).Select(node => node.Name).ToArray() is [_, ..] cut
                 ? [$"nothing is sent to {Printable.List([.. cut])}, because there is no path"] : Array.Empty<string>(),
             .. networks.ToArray() is [_, ..] names ? [$"these networks are encrypted on every path: {Printable.List([.. names])}"] : Array.Empty<string>(),

@@ -57,7 +57,7 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
         if (attempt is { Milliseconds: { } time })
         {
             string seen = string.Create(CultureInfo.InvariantCulture, $"TCP to {attempt.Address} in {time:0.0} ms");
-            return new(TraceStep.Of(from.Node, matter, seen, null));
+            return new(TraceStep.Of(from.Node, matter, seen, null) with { Address = attempt.Address });
         }
 
         if (attempt is { Error: { } error, Address: { } address })

@@ -141,6 +141,12 @@ public static class TraceProblems
         new("connection-failed", Severity.Critical, "{client} cannot connect to {peer} at {address}: {error}",
             Remedy.Steps("check that the server listens there, and that no firewall in or before {peer} blocks it"));
 
+    public static readonly ProblemType<(string site, string outcome, string advice)> SiteFails = new(
+        "site-fails", Severity.Critical, "the port is reached, but {site} {outcome}", Remedy.Steps("{advice}"))
+    {
+        Help = "The network works, and the fault is in the proxy or the application. Trace sends one GET request.",
+    };
+
     public static readonly ProblemType<(string container, int process, string setting)> PingsIgnored = new(
         "pings-ignored", Severity.Warning, "{container} ignores all pings, so the path to it cannot be probed", Remedy.Fix("nsenter -t {process} -n sysctl -w {setting}=0"));
 
@@ -239,6 +245,6 @@ public static class TraceProblems
         NotRunning, InterfaceDown, PortRules,
         NotReplicated, PingsIgnored, ContainerFirewall, ForeignTable, Unexplained, HostSilent, UnderlayDown,
         ClientNotConfigured, ClientNotConnected, ClientSilent,
-        PortDenied, NotListening, ConnectionFailed,
+        PortDenied, NotListening, ConnectionFailed, SiteFails,
     ];
 }

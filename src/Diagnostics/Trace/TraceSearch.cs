@@ -139,6 +139,7 @@ public static class TraceSearch
     {
         Found[] all = [.. All(view)];
         Found[] called = [.. all.Where(found => found.IsCalled(text))];
+        called = called.Length > 0 ? called : [.. all.Where(found => found.IsSharedWith(text))];
         return called.Length > 0 || text.Length < IdDigitsMin ? called : [.. all.Where(found => found.HasId(text))];
     }
 
@@ -166,14 +167,17 @@ public static class TraceSearch
             : ControlException.Conflict(
                 $"they have no network in common, so they cannot reach each other: {List(from.Matches.Concat(to.Matches))}. "
                 + (from.Matches[0].Endpoint.IsContainer
-                    ? Connecting(view, from.Matches, to.Matches[0].Network)
-                    : Connecting(view, to.Matches, from.Matches[0].Network)),
+                    ? Connecting(view, from.Matches, to.Matches)
+                    : Connecting(view, to.Matches, from.Matches)),
                 RefusalCode.BadArgument);
     }
 
     /// <summary>Names every replica: with only one connected, the next trace passes while the others fail.</summary>
-    private static string Connecting(MeshView view, Found[] matches, NetworkView network)
+    private static string Connecting(MeshView view, Found[] matches, Found[] others)
     {
+        // An internal network is meant to keep an application's back end to itself.
+        NetworkView network = others.MinBy(found => found.Network.Record.Internal)!.Network;
+
         // The same name on another network may belong to another application.
         Found[] replicas = [.. matches.Where(found => found.Network.Id == matches[0].Network.Id)];
         IEnumerable<string> steps =
@@ -240,8 +244,13 @@ public static class TraceSearch
             Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))
             || (AddressText.Address(text) is { } address && Network.Record.HolderOf(address) == Endpoint.Address);
 
-        public bool HasId(string text) =>
-            new[] { Endpoint.Record.ContainerId, Endpoint.Id.ToString() }.Any(id => id.StartsWith(text, StringComparison.OrdinalIgnoreCase));
+        /// <summary>A container that runs in another's network stack has that one's endpoints.</summary>
+        public bool IsSharedWith(string text) =>
+            Endpoint.Record.Sharers.Any(sharer => IsName(text, sharer.Name, Network));
+
+        public bool HasId(string text) => Endpoint.Record.Sharers.Select(sharer => sharer.ContainerId)
+            .Concat([Endpoint.Record.ContainerId, Endpoint.Id.ToString()])
+            .Any(id => id.StartsWith(text, StringComparison.OrdinalIgnoreCase));
 
         public override string ToString() =>
             $"{(Endpoint.Record.Kind == EndpointKind.Replica ? Hosts.Qualify(Name, Endpoint.Owner) : Name)}.{Network.Record.Name} ({Network.Record.TextOf(Endpoint.Address)})";

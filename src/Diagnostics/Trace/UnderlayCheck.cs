@@ -14,7 +14,7 @@ internal static class UnderlayCheck
         string size = underlay.PacketBytesMax is { } bytes ? $"packets of {bytes} bytes pass" : "it answers no pings";
         string tunnel = underlay.Tunnel switch
         {
-            null => underlay.IsTunnelled ? "" : "; in clear",
+            null => underlay.IsTunnelled ? "" : "; unencrypted",
             { Agreed: { } time } => string.Create(CultureInfo.InvariantCulture, $"; encrypted, last handshake at {time:T}"),
             _ => "; encrypted, no handshake yet",
         };

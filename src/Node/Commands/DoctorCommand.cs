@@ -37,7 +37,7 @@ public static class DoctorCommand
         EngineAdapter engine = new(docker, TimeProvider.System);
         DoctorRun doctor = new(used, daemon, engine, FeatureList.Doctor);
         Diagnosis[] all = [.. await doctor.RunAsync(cancellation).ConfigureAwait(false)];
-        context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(context, output, all));
+        context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
         string[] failed = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
         if (failed.Length > 0)
         {
@@ -63,21 +63,20 @@ public static class DoctorCommand
             (output, host, all) =>
             {
                 output.WriteLine($"{host}:");
-                Print(context, output, all);
+                Print(output, all);
             },
             cancellation).ConfigureAwait(false);
         AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy));
     }
 
-    private static void Print(CliContext context, TextWriter output, Diagnosis[] all)
+    private static void Print(TextWriter output, Diagnosis[] all)
     {
         foreach (Diagnosis diagnosis in all)
         {
             if (diagnosis.Findings.IsEmpty)
             {
-                // Scripts look for the three words ok, note and WRONG, so a pipe gets no fourth.
-                string verdict = diagnosis.IsIncomplete && context.IsTerminal(output) ? "unsure" : "ok";
-                output.WriteLine($"{verdict,-8}{diagnosis.Matter}: {context.Reword(output, diagnosis.Seen)}");
+                string verdict = diagnosis.IsIncomplete ? "unsure" : "ok";
+                output.WriteLine($"{verdict,-8}{diagnosis.Matter}: {diagnosis.Seen}");
             }
 
             foreach (Finding finding in diagnosis.Findings)

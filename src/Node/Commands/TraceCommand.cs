@@ -19,7 +19,8 @@ public static class TraceCommand
         Argument<string> from = new("FROM")
         {
             Description = "A container or service by name, NAME.NETWORK, address or id, on any host; or, alone, an "
-                + "ingress port as PORT or HOST:PORT, or the name or URL of a site behind an edge",
+                + "ingress port as PORT or HOST:PORT, or the name or URL of a site behind an edge, which then gets "
+                + "one GET request",
         };
         Argument<string?> to = new("TO")
         {
@@ -43,15 +44,23 @@ public static class TraceCommand
             }
 
             using DaemonClient daemon = context.Connect(parsed);
+            Uri? site = null;
             if (both[0] == TraceTarget.ThisHost)
             {
-                both[1] = await SiteName.ToTargetAsync(daemon, both[1], cancellation).ConfigureAwait(false);
+                string target = await SiteName.ToTargetAsync(daemon, both[1], cancellation).ConfigureAwait(false);
+                site = SiteName.ToUrl(both[1], target);
+                both[1] = target;
             }
 
             string pair = string.Join('/', both.Select(Uri.EscapeDataString));
             TraceEnds ends = await daemon.GetAsync($"/meshnet/trace/{pair}", ModelJson.Default.TraceEnds, cancellation).ConfigureAwait(false);
             Hosts hosts = new(daemon, cancellation);
             TraceReport report = await TraceRun.FollowAsync(ends, hosts, features).ConfigureAwait(false);
+            if (site is not null)
+            {
+                report = await SiteCheck.AppendAsync(report, site, cancellation).ConfigureAwait(false);
+            }
+
             context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(context, output, report));
             if (report.Fault is { } fault)
             {
@@ -78,7 +87,7 @@ public static class TraceCommand
 
         // Steps after the first fault usually fail because of it.
         IEnumerable<string[]> rows = report.Steps.TakeWhile(step => step.Fault is null)
-            .Select(step => new[] { step.Node, step.Matter, context.Reword(output, step.Seen) });
+            .Select(step => new[] { step.Node, step.Matter, step.Seen });
         Table.Print(output, ["HOST", "PART", "SEEN"], rows);
         if (report.Works)
         {

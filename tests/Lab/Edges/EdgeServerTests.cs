@@ -93,7 +93,9 @@ public sealed class EdgeServerTests(EdgeSites sites) : EdgeTest(sites)
         const string PassiveOpens = "awk '/^Tcp: [0-9]/ { print $7 }' /proc/net/snmp";
         Assert.Equal("0", await Shell(Nat[host], $"docker exec site {PassiveOpens}"));
         await Shell(Nat[host], $"echo {Server.Address} shop.example >>/etc/hosts");
-        await Says(host, "trace https://shop.example/cart", "it works");
+        await Says(host, "trace http://shop.example:443/", "it works");
+        await Says(host, "trace http://shop.example:443/cart", "answers 404");
+        await Says(host, "trace shop.example", "fails in TLS");
 
         Afterwards(() => Server.Exec("sysctl", "net.ipv4.ip_forward=1"));
         await Shell(Server, "sysctl net.ipv4.ip_forward=0");
@@ -103,6 +105,8 @@ public sealed class EdgeServerTests(EdgeSites sites) : EdgeTest(sites)
 
         Afterwards(() => Nat.Lab.Router("nft", "delete table ip provider"));
         _ = (await Nat.Lab.Router("nft", $"{Provider} ip saddr != {Outside} tcp dport 443 drop")).Output;
+        await Says(host, "doctor", "edge-port-closed");
+        Assert.Equal("site", await Shell(Server, $"docker run --rm lab curl -sS -m 3 {Server.Address}:443"));
         await Says(host, "doctor", "edge-port-closed");
         await Says(host, "status", "provider's firewall");
         await Says(host, "trace 443@cloud", "provider's firewall");

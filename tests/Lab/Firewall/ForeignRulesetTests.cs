@@ -38,7 +38,7 @@ public sealed class ForeignRulesetTests : IAsyncLifetime
             table => !table.Contains("junk", StringComparison.Ordinal));
         await Host.RunIdle("late", "--network", "demo");
         await ReachesService("late");
-        Assert.Matches("ok +firewall", (await Host.MeshNet("doctor")).Output);
+        Assert.Matches("(ok|unsure) +firewall: packets from .* pass", (await Host.MeshNet("doctor")).Output);
 
         _ = (await Host.MeshNet("reset", "--force")).Output;
         Assert.DoesNotContain("meshnet", await Shell("nft list tables"), StringComparison.Ordinal);

@@ -27,9 +27,9 @@ public sealed class AllHostsTests : IDisposable
 
         Assert.Equal(
             [
-                "a: ready; hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
+                "a: ready (2 problems); hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
                 "c (192.0.2.3:7947) did not respond within 2 s",
-                "b: ready; hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
+                "b: ready (1 problem); hosts alive: 2 of 3, networks: 4, endpoints: 5, docker: version 28",
                 "problem on a: the disk is full",
                 "problem on a, b: c is away",
             ],

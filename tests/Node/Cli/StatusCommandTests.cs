@@ -23,8 +23,9 @@ public sealed class StatusCommandTests : IDisposable
             Report with { Paths = [new("fast", "docker-node2", "direct", ""), new("fast", "docker-node3", "vxlan", "the router 192.0.2.254 is between")] },
             ModelJson.Default.StatusReport));
 
-        Assert.Contains("way:        fast to docker-node2: direct\n", words, StringComparison.Ordinal);
-        Assert.Contains("way:        fast to docker-node3: through VXLAN, because the router 192.0.2.254 is between\n", words, StringComparison.Ordinal);
+        Assert.Contains("path:       fast to docker-node2: direct\n", words, StringComparison.Ordinal);
+        Assert.Contains(
+            "path:       fast to docker-node3: through VXLAN, because the router 192.0.2.254 is between\n", words);
     }
 
     [Fact]
@@ -33,7 +34,7 @@ public sealed class StatusCommandTests : IDisposable
         JsonObject answer = JsonNode.Parse(JsonSerializer.Serialize(Report, ModelJson.Default.StatusReport))!.AsObject();
         Assert.True(answer.Remove("Ways"));
 
-        Assert.DoesNotContain("way:", await Print(answer.ToJsonString()), StringComparison.Ordinal);
+        Assert.DoesNotContain("\npath:", await Print(answer.ToJsonString()), StringComparison.Ordinal);
     }
 
     [Fact]

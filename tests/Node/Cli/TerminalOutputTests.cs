@@ -33,17 +33,17 @@ public sealed class TerminalOutputTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Status_begins_with_the_problems_and_keeps_its_labels_for_scripts()
+    public async Task Status_begins_with_the_problems_and_has_the_same_words_in_a_pipe()
     {
         Answer(s_status with { Problems = ["no packet crosses hosts"] });
 
         string[] read = await RunAsync(isTerminal: true, "status");
         string[] piped = await RunAsync(isTerminal: false, "status");
 
-        Assert.Equal(["problem:    no packet crosses hosts", "", "meshnet:    0.3.0", "state:      running, with 1 problem", "host:       home (1)", "mesh:       c"], read[..6]);
+        Assert.Equal(["problem:    no packet crosses hosts", "", "meshnet:    0.3.0"], read[..3]);
+        Assert.Equal(["state:      ready (1 problem)", "host:       home (1)", "mesh:       c"], read[3..6]);
         Assert.Contains("hosts:      3 alive of 3", read);
-        Assert.Equal(["problem:    no packet crosses hosts", "meshnet:    0.3.0", "state:      ready", "node:       home (1)", "cluster:    c"], piped[..5]);
-        Assert.Contains("nodes:      3 alive of 3", piped);
+        Assert.Empty(read.Except([.. piped, ""]));
         Assert.Contains("admin:      3 of 3 hosts together", piped);
     }
 
@@ -97,9 +97,7 @@ public sealed class TerminalOutputTests : IDisposable
 
         Assert.Matches("^office +being removed ", (await RunAsync(isTerminal: true, "node", "ls"))[2]);
         Assert.StartsWith("office is being removed", (await RunAsync(isTerminal: true, "status", "--all"))[0]);
-        const string Removal = "office (22222222) is being removed";
-        Assert.StartsWith(Removal, (await RunAsync(isTerminal: true, "node", "ls", "--all"))[^1]);
-        Assert.StartsWith(Removal, (await RunAsync(isTerminal: false, "node", "ls"))[^1]);
+        Assert.Matches(" office +being removed ", (await RunAsync(isTerminal: false, "node", "ls"))[2]);
     }
 
     [Theory]
@@ -116,6 +114,21 @@ public sealed class TerminalOutputTests : IDisposable
             string[] read = await RunAsync(isTerminal, "node", "ls");
             Assert.Equal(lines, read.Count(line => line.StartsWith($"this host is {state}, so it cannot tell")));
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_plain_path_and_an_untested_subject_have_one_word_each(bool isTerminal)
+    {
+        Answer(s_home, s_office with { Encryption = PathSummary.Clear });
+        _answers["/meshnet/all/doctor"] = """
+            {"Host":"a","Node":"1","Status":200,"Answer":[{"Matter":"x","Seen":"y","Findings":[],"IsIncomplete":true}]}
+
+            """;
+
+        Assert.Contains(" unencrypted", (await RunAsync(isTerminal, "node", "ls"))[2], StringComparison.Ordinal);
+        Assert.Contains("unsure  x: y", await RunAsync(isTerminal, "doctor", "--all"));
     }
 
     [Fact]
@@ -140,7 +153,9 @@ public sealed class TerminalOutputTests : IDisposable
 
         string[] read = await RunAsync(isTerminal: true, "status", "--all");
 
-        Assert.Equal(["problem on home: no packet crosses hosts", "office did not respond", "home: running, with 1 problem"], read.Select(line => line.Split(';')[0]));
+        Assert.Equal(
+            ["problem on home: no packet crosses hosts", "office did not respond", "home: ready (1 problem)"],
+            read.Select(line => line.Split(';')[0]));
     }
 
     [Theory]

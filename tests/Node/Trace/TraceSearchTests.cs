@@ -123,6 +123,36 @@ public sealed class TraceSearchTests
         Assert.Equal("two", TraceSearch.FindEnds(view, "api", "web").From.Name);
     }
 
+    [Theory]
+    [InlineData("torrent")]
+    [InlineData("torrent.yard")]
+    [InlineData("abababab")]
+    public void A_container_that_shares_a_network_stack_is_traced_at_its_owner(string name)
+    {
+        EndpointView vpn = Endpoint(0x12, Node2, "vpn", 12);
+        StackSharer sharer = new("abababababab", "torrent", EndpointHealth.None, [], default);
+        MeshView view = WithService(vpn with { Record = vpn.Record with { Sharers = [sharer] } });
+
+        Assert.Equal("vpn", TraceSearch.FindEnds(view, "web", $"{name}:80").To.Name);
+        Assert.Equal("vpn", TraceSearch.FindEnds(view, name, "web").From.Name);
+    }
+
+    [Fact]
+    public void An_internal_network_is_not_advised_where_another_would_do()
+    {
+        (NetworkId id, NetworkView back) = Network(3, "back", [Endpoint(0x31, Node2, "app", 31)]);
+        MeshView view = View with
+        {
+            Networks = View.Networks
+                .Add(id, back with { Record = back.Record with { Internal = true } })
+                .AddRange([Network(4, "front", [Endpoint(0x41, Node2, "app", 41)])]),
+        };
+
+        ControlException refusal = Assert.Throws<ControlException>(() => TraceSearch.Find(view, "lonely", "app"));
+
+        Assert.EndsWith("docker network connect front lonely", refusal.Message, StringComparison.Ordinal);
+    }
+
     private static MeshView WithService(params EndpointView[] backends)
     {
         (NetworkId id, NetworkView network) = Network(1, "yard", [Endpoint(0x11, Node1, "web", 11), .. backends]);
