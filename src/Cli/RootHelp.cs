@@ -14,7 +14,7 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
     [
         ("Set up a mesh", ["init", "join", "token", "node ls", "node rm", "leave", "rejoin"]),
         ("Connect containers", ["network", "endpoint", "ingress", "edge", "policy", "client", "bridge", "address-space", "import"]),
-        ("Find out what is wrong", ["status", "doctor", "trace", "events", "top", "webhook"]),
+        ("Find out what is wrong", ["status", "doctor", "trace", "events", "top", "page", "webhook"]),
         ("Secure the mesh", ["encrypt", "key"]),
         ("Run this host's daemon", ["node", "config", "log-level", "confirm-machine", "reset"]),
     ];

@@ -55,6 +55,15 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
     /// <summary>It is a WireGuard client's address, not a container's.</summary>
     public bool IsClient { get; init; }
 
+    /// <summary>The ports that it, or a container that shares its network, exposes, such as "80/tcp".</summary>
+    public ImmutableArray<string> Ports { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Its host's ports that lead to it by <c>-p</c> or <c>meshnet.publish</c>, except random ones.</summary>
+    public ImmutableArray<string> PublishedPorts { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The ports of its label <c>meshnet.ingress</c>.</summary>
+    public ImmutableArray<string> IngressPorts { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Its services on this network, in lower case: from <c>meshnet.service</c>, Compose, <c>--network-alias</c> or <c>names=shared</c>.</summary>
     public ImmutableArray<string> Services { get; init => field = value.IsDefault ? [] : value; } = [];
 }

@@ -77,6 +77,16 @@ public sealed record StatusReport(
         };
     }
 
+    public StatusReport WithoutPrivateNotices()
+    {
+        ImmutableArray<ProblemDetail> hidden = NoticeDetails.RemoveAll(notice => !notice.IsPrivate);
+        return this with
+        {
+            Notices = Notices.RemoveRange(hidden.Select(notice => notice.Text)),
+            NoticeDetails = NoticeDetails.RemoveRange(hidden),
+        };
+    }
+
     /// <summary>The problems in detail, whichever version reported them.</summary>
     public ImmutableArray<ProblemDetail> ListProblems() => ProblemDetails.IsEmpty ? [.. Problems.Select(ProblemDetail.OfText)] : ProblemDetails;
 }
@@ -92,10 +102,14 @@ public sealed record ProblemDetail(string Code, string Severity, string Subject,
     /// <summary>The command in <see cref="Remedy"/> only shows more, and repairs nothing. Earlier versions omit it.</summary>
     public bool Inspects { get; init; }
 
+    /// <summary>Known only to the daemon that reports it.</summary>
+    internal bool IsPrivate { get; init; }
+
     public static ProblemDetail Of(Problem problem) => new(
         problem.Type.Code, JsonNamingPolicy.KebabCaseLower.ConvertName(problem.Type.Severity.ToString()), problem.Subject, problem.Message, problem.Remedy, problem.ToString())
     {
         Inspects = problem.Type.Remedy.Inspects,
+        IsPrivate = problem.Type.IsPrivate,
     };
 
     /// <summary>For a problem of which only the text is known, such as one from an earlier version.</summary>

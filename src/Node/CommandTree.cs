@@ -29,6 +29,7 @@ public static class CommandTree
             StatusCommand.Create(context),
             EventsCommand.Create(context),
             TopCommand.Create(context),
+            PageCommand.Create(context),
             NetworkCommands.Create(context),
             EndpointCommands.Create(context),
             KeyCommands.Create(context),

@@ -36,7 +36,7 @@ public sealed class Browser : IAsyncLifetime
     internal Task ClosePagesAsync() => Task.WhenAll((_chromium?.Contexts ?? []).ToArray().Select(context => context.CloseAsync()));
 
     /// <summary>Opens the page of a mesh, and waits until it has shown everything once.</summary>
-    internal async Task<IPage> OpenAsync(MadeUpMesh mesh)
+    internal async Task<IPage> OpenAsync(MadeUpMesh mesh, bool hasKey = true)
     {
         IBrowserContext context = await _chromium!.NewContextAsync(new()
         {
@@ -44,7 +44,8 @@ public sealed class Browser : IAsyncLifetime
             Permissions = ["clipboard-read", "clipboard-write"],
         });
         IPage page = await context.NewPageAsync();
-        await page.GotoAsync(mesh.Page);
+        string link = await mesh.LinkAsync();
+        await page.GotoAsync(hasKey ? link : link.Split('#')[0]);
         // The first page of a run waits for the server's code to be compiled, beside other tests.
         await Assertions.Expect(page.Locator("#connection")).ToHaveTextAsync("Live", new() { Timeout = 60_000 });
         return page;

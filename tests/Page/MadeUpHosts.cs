@@ -71,6 +71,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         // As from an earlier version: only the text, in which a name poses as a command.
         string disk = "the disk under /var/lib/meshnet is full: nothing was written for container 'docker run evil'. Free some space";
         ProblemDetail[] problems = mesh.IsHealthy ? [] : member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)];
+        problems = mesh.IsFarPathCut && member == mesh.Deaf ? [ProblemDetail.OfText("VXLAN is blocked")] : problems;
         int alive = mesh.Members.Length - (mesh.IsHealthy ? 0 : 1);
         return new(
             "0.1.0",
@@ -120,7 +121,8 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
             Encryption = host == mesh.Deaf || other == mesh.Deaf ? PathSummary.WireGuard : PathSummary.Clear,
         };
 
-    private bool IsLost(Member from, Member to) => !mesh.IsHealthy && from == mesh.Members[0] && to == mesh.Deaf;
+    private bool IsLost(Member from, Member to) =>
+        to == mesh.Deaf && (mesh.IsFarPathCut ? from == mesh.Members[1] : !mesh.IsHealthy && from == mesh.Members[0]);
 
     private TraceHalf HalfOf(string ownId, string peerId)
     {

@@ -1,5 +1,8 @@
+using System.CommandLine;
 using System.Numerics;
 using MeshNet.Daemon.Api;
+using MeshNet.Diagnostics.Probes;
+using MeshNet.Node;
 using MeshNet.Node.Tests.Api;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Endpoints;
@@ -37,9 +40,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
             Ingress = _hosts.IngressOf(Members[0]),
             Mesh = View,
             AddressSpace = SpaceOf,
-            KnownPaths = new(
-                new(Inbound.Open, NatKind.None, null, Members.Skip(1).ToImmutableSortedDictionary(member => member.Id, PathTo)),
-                new(Members.ToImmutableSortedDictionary(member => member.Id, _ => TimeSpan.FromMilliseconds(0.3)))),
+            KnownPaths = KnownPaths(PathTo),
         };
         _control.Members.AddRange(Members);
         _control.Status = _hosts.StatusOf(Members[0]);
@@ -47,6 +48,9 @@ internal sealed class MadeUpMesh : IAsyncDisposable
 
     /// <summary>Nothing is wrong, not even with <see cref="Dead"/> and <see cref="Deaf"/>.</summary>
     public bool IsHealthy { get; }
+
+    /// <summary>The second host's packets do not arrive at <see cref="Deaf"/>, which reports that.</summary>
+    public bool IsFarPathCut { get; set; }
 
     public ImmutableArray<Member> Members { get; }
 
@@ -58,9 +62,11 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>Does not get the packets that containers of the first host send to its own.</summary>
     public Member Deaf => Members[2];
 
-    public string Page => $"{_server!.Urls.Single(url => url.StartsWith("http://127", StringComparison.Ordinal))}/meshnet/ui";
+    private string Socket => Path.Combine(_directory.Path, "cli.sock");
 
-    public static async Task<MadeUpMesh> StartAsync(int hosts, int containers, bool isHealthy = false)
+    /// <param name="listen">The setting <c>management.host</c>.</param>
+    public static async Task<MadeUpMesh> StartAsync(
+        int hosts, int containers, bool isHealthy = false, string listen = "127.0.0.1")
     {
         MadeUpMesh mesh = new(hosts, containers, isHealthy);
         (EventKind kind, string what) = isHealthy
@@ -69,9 +75,40 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         mesh.Happens(mesh.Members[0], kind, $"{mesh.Dead.Name} {what}");
         mesh.Happens(mesh.Deaf, kind, $"{mesh.Dead.Name} {what}");
         mesh._server = await ManagementServer.StartAsync(
-            Path.Combine(mesh._directory.Path, "cli.sock"), new(new IPEndPoint(IPAddress.Loopback, 0), IsReadOnly: true, Token: null), mesh._control, (_, _, _) => { });
+            mesh.Socket, new(IPEndPoint.Parse(listen), IsReadOnly: true, Token: null), mesh._control, (_, _, _) => { });
         return mesh;
     }
+
+    /// <summary>What <c>meshnet page</c> prints.</summary>
+    public async Task<string> LinkAsync(params string[] options)
+    {
+        using StringWriter output = new();
+        ParseResult command = CommandTree.Create().Parse(["page", .. options, "--socket", Socket]);
+        Assert.Equal(0, await command.InvokeAsync(new() { Output = output }));
+        return output.ToString().Trim();
+    }
+
+    /// <summary>Changes a container's record, or stops the container if the change gives null.</summary>
+    public void Change(string container, Func<EndpointRecord, EndpointRecord?> change) => ChangeNetworks(network =>
+    {
+        IEnumerable<EndpointView> endpoints =
+            from one in network.Endpoints.Values
+            let record = one.Name == container ? change(one.Record) : one.Record
+            where record is not null
+            select one with { Record = record };
+        return network with { Endpoints = EndpointTable.Evaluate(endpoints) };
+    });
+
+    /// <param name="change">Null removes a network.</param>
+    public void ChangeNetworks(Func<NetworkView, NetworkView?> change) => _control.Mesh = View with
+    {
+        Networks = _control.Mesh!.Networks.Values.Select(change).OfType<NetworkView>()
+            .ToImmutableSortedDictionary(network => network.Id, network => network),
+    };
+
+    /// <summary>Changes only what the first host's own prober knows of its path to <see cref="Deaf"/>.</summary>
+    public void SetPath(bool isCut) =>
+        _control.KnownPaths = KnownPaths(peer => isCut && peer == Deaf ? new(PathKind.None, true) : PathTo(peer));
 
     public void Happens(Member host, EventKind kind, string text) => _hosts.Publish(host, new(kind, "", text));
 
@@ -122,6 +159,10 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         new Incarnation(1, 0),
         7,
         index == 1 && !IsHealthy ? MemberStatus.Dead : MemberStatus.Alive);
+
+    private PathAnswers KnownPaths(Func<Member, PeerStatus> pathTo) => new(
+        new(Inbound.Open, NatKind.None, null, Members.Skip(1).ToImmutableSortedDictionary(member => member.Id, pathTo)),
+        new(Members.ToImmutableSortedDictionary(member => member.Id, _ => TimeSpan.FromMilliseconds(0.3))));
 
     private PeerStatus PathTo(Member peer) => peer.Status == MemberStatus.Dead ? new(PathKind.None, IsTunnelled: true)
         : peer == Deaf ? new(PathKind.Relayed, IsTunnelled: true) { Relay = Members[1].Id, RoundTrip = TimeSpan.FromMilliseconds(24.3) }

@@ -134,6 +134,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await page.Keyboard.TypeAsync("docker-node1 demo");
         await Expect(page.Locator("#page-range")).ToHaveTextAsync("1–3 of 3");
         await page.Keyboard.PressAsync("Tab");
+        await Expect(page.Locator("#show-all")).ToBeFocusedAsync();
+        await page.Keyboard.PressAsync("Tab");
         await page.Keyboard.PressAsync("Enter");
         await page.Keyboard.PressAsync("ArrowDown");
         await page.Keyboard.PressAsync("Enter");
@@ -177,7 +179,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await page.Locator("#service-list").GetByText("shop", new() { Exact = true }).ClickAsync();
         await Expect(page.Locator("#container-list th")).ToHaveTextAsync(["web-1", "worker-4", "cron-7"]);
-        await Shows("Containers", ["Container", "Address", "Host", "Network", "Health"], 0, "web-1", "10.0.0.2", "docker-node1", "demo", "healthy");
+        await Shows("Containers", ["Container", "Address", "Host", "Network", "Health", "Ports"], 0,
+            "web-1", "10.0.0.2", "docker-node1", "demo", "healthy", "");
 
         async Task Shows(string name, string[] headings, int row, params string[] cells)
         {
@@ -195,7 +198,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
         await Expect(page.Locator("#verdict")).ToHaveTextAsync("No problems");
         await Expect(page.Locator("#host-list td[data-heading='Last seen']")).ToHaveTextAsync(["now", "now", "now"]);
-        await Expect(page.Locator("#host-list td[data-heading='Path']")).ToHaveTextAsync(["this host", "LAN, clear, <1 ms", "relayed by docker-node2, WireGuard, 24 ms"]);
+        await Expect(page.Locator("#host-list td[data-heading='Path']"))
+            .ToHaveTextAsync(["this host", "LAN, unencrypted, <1 ms", "relayed by docker-node2, WireGuard, 24 ms"]);
         await Expect(page.Locator("#ways")).ToHaveTextAsync("All 3 paths are open");
         await Expect(page.Locator("#ring path.encrypted")).ToHaveAttributeAsync("d", new Regex("^(M[^M]+){2}$"));
         await Expect(page.Locator("#ring path.open")).ToHaveAttributeAsync("d", new Regex("^M[^M]+$"));
@@ -283,7 +287,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
                   soon();
                   await pause(3000);
                 }
-              });
+              }, 60000);
             }
             """);
 

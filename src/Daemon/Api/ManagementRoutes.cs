@@ -21,7 +21,7 @@ public static class ManagementRoutes
 
     public static void MapReading(IEndpointRouteBuilder routes, IMeshControl control)
     {
-        Get(routes, "/meshnet/status", ModelJson.Default.StatusReport, context => control.StatusAsync(context.RequestAborted))
+        Get(routes, "/meshnet/status", ModelJson.Default.StatusReport, context => StatusAsync(control, context))
             .Describe("Shows the state of this host and what is wrong");
         Get(routes, "/meshnet/nodes", ModelJson.Default.NodeRowArray, context => NodesAsync(control, context.RequestAborted))
             .Describe("Lists the hosts");
@@ -157,6 +157,12 @@ public static class ManagementRoutes
         using Stream document = typeof(ManagementRoutes).Assembly.GetManifestResourceStream("openapi.json")!;
         context.Response.ContentType = "application/json";
         await document.CopyToAsync(context.Response.Body, context.RequestAborted).ConfigureAwait(false);
+    }
+
+    private static async Task<StatusReport> StatusAsync(IMeshControl control, HttpContext context)
+    {
+        StatusReport status = await control.StatusAsync(context.RequestAborted).ConfigureAwait(false);
+        return PrivateRecords.AreWithheld(context) ? status.WithoutPrivateNotices() : status;
     }
 
     private static async Task<NodeRow[]> NodesAsync(IMeshControl control, CancellationToken cancellation)

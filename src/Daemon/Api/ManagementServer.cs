@@ -40,16 +40,22 @@ public sealed class ManagementServer : IAsyncDisposable
     private readonly MeshWideQuery _meshWide;
     private readonly List<IFeatureRoutes> _features;
     private readonly List<Listener> _listeners = [];
+    private readonly HashSet<IPEndPoint> _served = [];
+    private readonly PageKey _pageKey;
 
-    private ManagementServer(IMeshControl control, RequestFailed failed)
+    /// <summary>The API's URL at 127.0.0.1; null while that is closed.</summary>
+    private volatile string? _localRoot;
+
+    private ManagementServer(IMeshControl control, RequestFailed failed, PageKey pageKey)
     {
+        _pageKey = pageKey;
         _failures = new(failed);
         _metrics = new(control);
         _meshWide = new(control);
         _features = [.. control.Features.Select(feature => feature.Routes?.Invoke(control)).OfType<IFeatureRoutes>()];
     }
 
-    /// <summary>Where it listens: a URL for the socket and one for the TCP address.</summary>
+    /// <summary>Where it listens: a URL for the socket and one for each TCP address.</summary>
     public IEnumerable<string> Urls => _listeners.SelectMany(listener => listener.Application.Urls);
 
     /// <summary>All routes; one served on both the socket and TCP appears twice.</summary>
@@ -59,7 +65,7 @@ public sealed class ManagementServer : IAsyncDisposable
     /// <exception cref="ControlException">The TCP address cannot be served; the socket is then closed too.</exception>
     public static async Task<ManagementServer> StartAsync(string socketPath, ManagementSettings? settings, IMeshControl control, RequestFailed failed)
     {
-        ManagementServer server = new(control, failed);
+        ManagementServer server = new(control, failed, new(Path.GetDirectoryName(socketPath)!));
         try
         {
             await server.StartAsync(socketPath, settings, control).ConfigureAwait(false);
@@ -88,17 +94,49 @@ public sealed class ManagementServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Also serves the TCP address. Can be retried after a failure.</summary>
-    /// <exception cref="ControlException">The address cannot be served now.</exception>
+    /// <summary>Also serves the TCP address, and 127.0.0.1. Can be retried after a failure.</summary>
+    /// <exception cref="ControlException">An address cannot be served now, which does not close the other.</exception>
     public async Task ServeAsync(ManagementSettings settings, IMeshControl control)
     {
+        // No certificate is valid for 127.0.0.1, and nothing that is sent there leaves the host.
+        ManagementSettings local =
+            settings with { Listen = new(IPAddress.Loopback, settings.Listen.Port), Certificate = null };
+        ManagementSettings[] all = CoversLoopback(settings.Listen) ? [settings] : [local, settings];
+        ControlException? failure = null;
+        foreach (ManagementSettings one in all.Where(one => !_served.Contains(one.Listen)))
+        {
+            try
+            {
+                await ServeAtAsync(one, DescriptorBudget.Current.ManagementConnections / all.Length, control)
+                    .ConfigureAwait(false);
+                _served.Add(one.Listen);
+            }
+            catch (ControlException closed)
+            {
+                failure = closed;
+            }
+        }
+
+        if (failure is not null)
+        {
+            throw failure;
+        }
+    }
+
+    private static bool CoversLoopback(IPEndPoint listen) =>
+        new[] { IPAddress.Loopback, IPAddress.Any, IPAddress.IPv6Any }.Contains(listen.Address);
+
+    private async Task ServeAtAsync(ManagementSettings settings, int connectionsMax, IMeshControl control)
+    {
         HttpsConnectionAdapterOptions? tls = settings.Certificate is { } files ? ServerCertificate.Read(files) : null;
+        RequestLimits limits = new(settings.RequestsPerSecond, settings.StreamsMax);
+        Action<KestrelServerOptions> listen = kestrel => Listen(kestrel, settings.Listen, connectionsMax, tls);
         try
         {
-            await ServeAsync(kestrel => Listen(kestrel, settings.Listen, tls), settings.BasePath, new(settings.RequestsPerSecond, settings.StreamsMax), application =>
+            await ServeAsync(listen, settings.BasePath, limits, application =>
             {
                 RequestedHost.Use(application);
-                new WritePermission(settings).Use(application);
+                new WritePermission(settings, _pageKey).Use(application);
                 IEndpointRouteBuilder permitted = WritePermission.Group(application);
                 Map(application, permitted, control);
                 if (!settings.IsReadOnly)
@@ -114,6 +152,12 @@ public sealed class ManagementServer : IAsyncDisposable
                 $"the management API cannot be served at {settings.Listen}: {error.Message.TrimEnd('.')}. "
                 + "Correct meshnet.management.host and port, or stop what uses the port ('ss -lntp' shows it)",
                 error);
+        }
+
+        if (CoversLoopback(settings.Listen))
+        {
+            Uri url = new(_listeners[^1].Application.Urls.First());
+            _localRoot = $"{url.Scheme}://{IPAddress.Loopback}:{url.Port}{settings.BasePath}";
         }
     }
 
@@ -138,15 +182,18 @@ public sealed class ManagementServer : IAsyncDisposable
         ClusterRoutes.Map(reading, control);
         _meshWide.Map(reading);
         PageRoutes.Map(reading);
+        PageRoutes.MapLink(writing, _pageKey, () => _localRoot ?? throw ControlException.Conflict(
+            "the web page is not served at 127.0.0.1: 'meshnet status' says why", RefusalCode.Missing));
         ManagementRoutes.MapWriting(writing, control);
         HostsRoutes.Map(writing, control.Hosts);
         EventRoutes.MapAll(writing, control);
         _features.ForEach(routes => routes.Map(reading, writing));
     }
 
-    private static void Listen(KestrelServerOptions kestrel, IPEndPoint address, HttpsConnectionAdapterOptions? tls)
+    private static void Listen(
+        KestrelServerOptions kestrel, IPEndPoint address, int connectionsMax, HttpsConnectionAdapterOptions? tls)
     {
-        kestrel.Limits.MaxConcurrentConnections = DescriptorBudget.Current.ManagementConnections;
+        kestrel.Limits.MaxConcurrentConnections = connectionsMax;
         kestrel.Listen(address, listener =>
         {
             if (tls is not null)

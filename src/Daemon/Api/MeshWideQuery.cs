@@ -19,7 +19,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     private static readonly TimeSpan PathProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SharedAnswers<ProblemRow[]> _problems = new(TimeSpan.FromSeconds(4));
-    private readonly SharedAnswers<PathRow[]> _paths = new(TimeSpan.FromSeconds(50));
+    private readonly SharedAnswers<PathRow[]> _paths = new(TimeSpan.FromSeconds(4));
 
     /// <summary>Traces are not cached, so that the effect of a fix shows at once.</summary>
     private readonly SharedAnswers<TraceReport> _traces = new(TimeSpan.Zero);
@@ -39,7 +39,8 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
             return _paths.GetAsync(host, () => ProbePathsAsync(host, context.RequestAborted), context.RequestAborted);
         })
             .Describe("Shows which paths between a host and all others are open", new RouteParameter("host", "The host's name or id", "docker-node1"))
-            .WithDescription("Cached for 50 s. A probe takes two seconds, and one host is probed at a time. Empty if the host does not respond.");
+            .WithDescription("Cached for 4 s. A probe takes two seconds, and one host is probed at a time. "
+                + "Empty if the host does not respond.");
         JsonRoutes.Get(routes, "/meshnet/survey/trace/{from}/{to}", ModelJson.Default.TraceReport, context =>
         {
             (string from, string to) = (JsonRoutes.Value(context, "from"), JsonRoutes.Value(context, "to"));

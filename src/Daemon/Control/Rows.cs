@@ -152,9 +152,15 @@ public static class Rows
                QualifiedName = endpoint.IsHost || endpoint.Name.Length == 0 ? endpoint.Name : hosts.Qualify(endpoint.Name, endpoint.Owner),
                IsHost = endpoint.IsHost,
                IsClient = endpoint.IsClient,
+               Ports = [.. ExposedBy(endpoint.Record).Select(ports => $"{ports}")],
+               PublishedPorts = [.. endpoint.Record.Labels.Find(ContainerLabels.Published)?.Split(',') ?? []],
+               IngressPorts = [.. endpoint.Record.Ingress.Select(port => port.Place).Distinct()],
                Services = [.. NameIndex.NamesOf(endpoint).Where(services.Contains)],
            },
     ];
+
+    private static IEnumerable<PortRange> ExposedBy(EndpointRecord endpoint) =>
+        endpoint.Ports.Union(endpoint.Sharers.SelectMany(sharer => sharer.Ports));
 
     public static BlockRow[] Blocks(AddressSpaceReport report) =>
     [

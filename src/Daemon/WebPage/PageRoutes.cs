@@ -37,6 +37,18 @@ internal static class PageRoutes
             .Describe("A static file of the web page", new RouteParameter("file", "Its name", "main.js"));
     }
 
+    /// <param name="findRoot">The URL at which this host's loopback serves the API.</param>
+    public static void MapLink(IEndpointRouteBuilder routes, PageKey key, Func<string> findRoot)
+    {
+        // A browser sends no fragment to a server, so the key stays out of every log.
+        string LinkWith(Func<string> readKey) => $"{findRoot()}{Path}#key={readKey()}";
+
+        JsonRoutes.Post(routes, "/meshnet/page-link", _ => Task.FromResult(LinkWith(key.FindOrCreate)))
+            .Describe("Returns a link to the web page that also shows containers' connections and lookups");
+        JsonRoutes.Post(routes, "/meshnet/page-link/renew", _ => Task.FromResult(LinkWith(key.Renew)))
+            .Describe("Returns a new such link, and revokes the earlier ones");
+    }
+
     /// <summary>The page uses relative URLs for its files and API calls, so that it works behind a reverse proxy.</summary>
     private static Task SendStartAsync(HttpContext context)
     {

@@ -1,7 +1,7 @@
 // @ts-check
 // The rules and recorded connections of containers: on the map, and for the container that is chosen.
 
-import { ask } from './daemon.js';
+import { askPrivate } from './daemon.js';
 import { byId, element, names, plural } from './dom.js';
 import { peerOf, showMap, timeOf } from './map.js';
 
@@ -17,13 +17,17 @@ const RefusalsMost = 5;
 /** @type {Report | null} */
 let report = null;
 
+/** Why there is no report. */
+let gap = 'Loading …';
+
 /** @param {boolean} canAsk whether hosts may ask each other */
 export async function showConnections(canAsk) {
   let note = 'Unknown, because other hosts cannot be queried.';
-  report = canAsk ? await ask('survey/connections').catch(error => {
+  report = canAsk ? await askPrivate('survey/connections').catch(error => {
     note = `Unknown: ${error.message}`;
     return null;
   }) : null;
+  gap = note;
   const watched = report?.Containers.filter(container => container.Watched) ?? [];
   const omitted = showMap(watched);
   if (report) {
@@ -41,7 +45,11 @@ export async function showConnections(canAsk) {
 /** @param {Endpoint[]} endpoints those of one container */
 export function describeAccess(endpoints) {
   const [first] = endpoints;
-  if (!first || !report || report.SilentHosts.includes(first.Node)) {
+  if (!report) {
+    return element('p', { class: 'aside' }, `Rules and refusals · ${gap}`);
+  }
+
+  if (!first || report.SilentHosts.includes(first.Node)) {
     return element('p', { class: 'aside' }, 'Its rules are unknown, because its host has not answered.');
   }
 

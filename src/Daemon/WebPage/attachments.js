@@ -2,7 +2,8 @@
 // The daemon lists endpoints, one for each network that a container is attached to. The page shows and counts containers.
 
 /**
- * @typedef {{ Id: string, Node: string, Network: string, Container: string, IsHost?: boolean, IsClient?: boolean }} Endpoint
+ * @typedef {{ Id: string, Node: string, Network: string, Container: string, IsHost?: boolean, IsClient?: boolean,
+ *   Health: string, NodeDead: boolean, Ports: string[], PublishedPorts: string[], IngressPorts: string[] }} Endpoint
  */
 
 /**
@@ -16,6 +17,16 @@ export const isContainer = endpoint => !endpoint.IsHost && !endpoint.IsClient;
  * @param {Endpoint} endpoint
  */
 export const keyOf = endpoint => (isContainer(endpoint) && endpoint.Container ? `${endpoint.Node} ${endpoint.Container}` : endpoint.Id);
+
+/** @param {Endpoint} endpoint */
+export const healthOf = endpoint => (endpoint.NodeDead ? 'host unreachable' : endpoint.Health);
+
+/** @param {Endpoint} endpoint */
+export const portsOf = endpoint => [
+  ...endpoint.IngressPorts.map(port => `${port} (ingress)`),
+  ...endpoint.PublishedPorts.map(port => `${port} (published)`),
+  ...endpoint.Ports,
+];
 
 /** @param {Endpoint[]} endpoints */
 export const countContainers = endpoints => new Set(endpoints.filter(isContainer).map(keyOf)).size;

@@ -1,11 +1,11 @@
 // All containers of the mesh, a page at a time, and a box that finds any of them. Also the services that they form.
 
-import { isContainer, keyOf } from './attachments.js';
+import { healthOf, isContainer, keyOf, portsOf } from './attachments.js';
 import { both, byId, names, number, plural } from './dom.js';
 import { Rows } from './rows.js';
 
 const PageSize = 50;
-const HostUnreachable = 'host unreachable';
+const PortsMost = 4;
 const ServicesMost = 100;
 
 export class Containers {
@@ -14,9 +14,17 @@ export class Containers {
   #network = '';
   #page = 0;
 
-  /** @param trace takes the containers that are chosen */
-  constructor(trace) {
+  /** A problem for each service that has no healthy container. */
+  problems = [];
+
+  /**
+   * @param trace takes the containers that are chosen
+   * @param leaveNetwork ends the choice of a network
+   */
+  constructor(trace, leaveNetwork) {
     this.trace = trace;
+    this.leaveNetwork = leaveNetwork;
+    byId('show-all').addEventListener('click', () => this.find(''));
     this.list = new Rows(byId('container-list'), endpoints => this.#row(endpoints), key => {
       trace.choose(this.#listed().filter(endpoint => keyOf(endpoint) === key));
       this.draw();
@@ -31,8 +39,10 @@ export class Containers {
   /** @param endpoints as /meshnet/endpoints lists them */
   show(endpoints) {
     this.#containers = endpoints;
-    this.#texts = endpoints.map(container =>
-      `${container.Name} ${container.Address} ${container.IPv6Address} ${container.Node} ${container.Network} ${healthOf(container)} ${container.Container} ${container.Services.join(' ')}`.toLowerCase());
+    this.#texts = endpoints.map(one => [
+      one.Name, one.Address, one.IPv6Address, one.Node, one.Network, healthOf(one), one.Container,
+      ...one.Services, ...portsOf(one),
+    ].join(' ').toLowerCase());
     this.#showServices();
     this.draw();
   }
@@ -45,13 +55,15 @@ export class Containers {
 
   find(text) {
     this.filter.value = text;
+    this.leaveNetwork();
     this.#turn(-Infinity);
     this.filter.focus();
   }
 
   draw() {
     const words = this.filter.value.toLowerCase().split(/\s+/);
-    const matches = new Set(this.#containers.filter((container, index) => words.every(word => isExactly(container, word) || this.#texts[index].includes(word))));
+    const matches = new Set(this.#containers.filter((container, index) => words.every(word =>
+      this.#texts[index].includes(word) || isExactly(container, word) || hasPort(container, word))));
     const found = [...Map.groupBy(this.#listed(), keyOf).values()].filter(endpoints => endpoints.some(endpoint => matches.has(endpoint)))
       .sort(([one], [other]) => isContainer(other) - isContainer(one));
     const last = Math.max(0, Math.ceil(found.length / PageSize) - 1);
@@ -60,6 +72,7 @@ export class Containers {
     const shown = found.slice(first, first + PageSize);
     this.list.show(shown);
     byId('page-range').textContent = describeRange(found, first, shown);
+    byId('show-all').hidden = this.#network === '' && this.filter.value === '';
     byId('page-back').disabled = this.#page === 0;
     byId('page-on').disabled = this.#page === last;
   }
@@ -76,6 +89,10 @@ export class Containers {
       const replicas = members.map(member => member.container).sort((one, other) => isHealthy(one) - isHealthy(other));
       return { key, name: members[0].name, replicas };
     }).sort((one, other) => isHealthy(one.replicas[0]) - isHealthy(other.replicas[0]) || (one.key < other.key ? -1 : 1));
+    this.problems = services.filter(service => !service.replicas.some(isHealthy)).map(({ name, replicas }) => ({
+      Text: `Service ${name} on network ${replicas[0].Network} has 0 of ${number(replicas.length)} containers healthy`,
+      Hosts: [...new Set(replicas.map(replica => replica.Node))],
+    }));
     this.services.show(services.slice(0, ServicesMost));
     byId('service-note').textContent = services.length === 0 ? 'None. A Compose service, a network alias or the label meshnet.service makes one.'
       : services.length > ServicesMost ? `${number(services.length - ServicesMost)} more are left out. Find their containers by the service’s name.` : '';
@@ -94,7 +111,14 @@ export class Containers {
     const lines = describe => endpoints.map(describe).join('\n');
     return {
       key: keyOf(container),
-      cells: [nameOf(container) + kind, lines(one => both(one.Address, one.IPv6Address)), container.Node, lines(one => one.Network), health === 'none' ? '' : health],
+      cells: [
+        nameOf(container) + kind,
+        lines(one => both(one.Address, one.IPv6Address)),
+        container.Node,
+        lines(one => one.Network),
+        health === 'none' ? '' : health,
+        names(portsOf(container), PortsMost) ?? '',
+      ],
       broken: container.NodeDead || health === 'unhealthy' ? 4 : -1,
       pressed: this.trace.has(container),
     };
@@ -112,14 +136,18 @@ function describeRange(found, first, shown) {
 
 const nameOf = container => container.Name || container.Container.slice(0, 12);
 
-const healthOf = container => (container.NodeDead ? HostUnreachable : container.Health);
-
 /** As in DNS, a container without a health check counts. */
 const isHealthy = container => ['healthy', 'none'].includes(healthOf(container));
 
 /** Whether a word such as "service:web" or "network:demo" is true of it. */
 const isExactly = (container, word) => word.includes(':')
   && (word === `network:${container.Network}`.toLowerCase() || container.Services.some(service => word === `service:${service}`));
+
+/** Whether a number is within one of its ranges, such as "8000-8100/tcp". */
+const hasPort = (container, word) => /^\d+$/.test(word) && portsOf(container).some(ports => {
+  const [first, last = first] = ports.split('/')[0].split('-').map(Number);
+  return first <= Number(word) && Number(word) <= last;
+});
 
 function serviceRow({ key, name, replicas }) {
   const healthy = replicas.filter(isHealthy).length;

@@ -1,7 +1,20 @@
 // Makes elements. What is handed in becomes text, never markup: names come from whoever starts a container.
 
 export function element(name, properties = {}, ...children) {
-  return fill(document.createElement(name), properties, children);
+  return fill(document.createElement(name), properties, children.flatMap(keepAddressesWhole));
+}
+
+const Address = /(\d{1,3}(?:\.\d{1,3}){3}(?:[/:]\d+)?|\b[\da-f]{1,4}(?::[\da-f]{0,4}){2,7}(?:\/\d+)?)/;
+
+/** Long names may break anywhere, but an address only between the groups of an IPv6 one that fits no line. */
+function keepAddressesWhole(child) {
+  const whole = address => {
+    const groups = address.includes('.') ? [address] : address.split(/(?<=:)(?!:)/);
+    const parts = groups.flatMap(group => [group, document.createElement('wbr')]).slice(0, -1);
+    return fill(document.createElement('span'), { class: 'address' }, parts);
+  };
+  return typeof child !== 'string' ? [child]
+    : child.split(Address).map((part, index) => (index % 2 === 0 ? part : whole(part))).filter(Boolean);
 }
 
 /** The same for pictures. */

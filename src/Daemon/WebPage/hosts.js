@@ -11,6 +11,9 @@ export class Hosts {
   #chosen = null;
   #lost = new Map();
 
+  /** False while the daemon does not answer, when the list of hosts is only the last one known. */
+  isKnown = true;
+
   /** @param showContainers is told the host whose containers somebody wants to see */
   constructor(ways, showContainers) {
     this.ways = ways;
@@ -31,12 +34,11 @@ export class Hosts {
     this.#edges = edges.map(edge => ({ Name: edge.Name, Hosts: edge.Hosts, State: edge.State, Fault: faultOf(edge) }));
     this.#hosts = nodes.filter(node => node.Status !== 'left' && node.Status !== 'removed')
       .sort((one, other) => one.Name.localeCompare(other.Name, 'en', { numeric: true }));
-    this.draw();
   }
 
   draw() {
     const shown = this.#hosts.map(host => ({ ...host, RoundTripMs: path(host) }));
-    if (!differs(byId('ring'), [shown, this.#edges, this.#chosen, this.ways.version])) {
+    if (!differs(byId('ring'), [shown, this.#edges, this.#chosen, this.ways.version, this.isKnown])) {
       return;
     }
 
@@ -47,7 +49,7 @@ export class Hosts {
 
     this.list.show(this.#hosts.toSorted((one, other) => isUp(one) - isUp(other) || this.#lost.get(other.Id) - this.#lost.get(one.Id)));
     byId('ring').replaceChildren(ring(this.#hosts, this.#edges, this.ways, this.#chosen, id => this.#choose(id)));
-    byId('ways').textContent = this.#describeWays();
+    byId('ways').textContent = this.isKnown ? this.#describeWays() : 'The state of the paths is unknown';
     byId('way-legend').hidden = this.answering.length < 2;
     byId('host-details').replaceChildren(...this.#details());
   }
@@ -61,9 +63,11 @@ export class Hosts {
     const lost = this.#lost.get(host.Id);
     const absence = host.BeingRemoved ? 'being removed' : 'unreachable';
     const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : absence;
+    const address = host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1');
+    const [shown, route, seen] = this.isKnown ? [state, path(host), lastSeen(host)] : ['unknown', '', ''];
     return {
       key: host.Id,
-      cells: [host.Name, state, host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1'), path(host), host.Version || 'unknown', lastSeen(host), number(host.Containers)],
+      cells: [host.Name, shown, address, route, host.Version || 'unknown', seen, number(host.Containers)],
       broken: isUp(host) && lost === 0 ? -1 : 1,
       pressed: host.Id === this.#chosen,
     };
@@ -96,7 +100,7 @@ export class Hosts {
 /** From the host that serves this page. */
 function path(host) {
   const route = host.Self ? 'this host' : host.Relay ? `relayed by ${host.Relay}` : { lan: 'LAN' }[host.Path] ?? (host.Path || 'unknown');
-  const kind = host.Encryption ? `${route}, ${host.Encryption}` : route;
+  const kind = host.Encryption ? `${route}, ${host.Encryption === 'clear' ? 'unencrypted' : host.Encryption}` : route;
   // Whole milliseconds, so that jitter does not redraw the list at every refresh.
   return typeof host.RoundTripMs !== 'number' ? kind : `${kind}, ${host.RoundTripMs < 1 ? '<1' : number(Math.round(host.RoundTripMs))} ms`;
 }

@@ -4,7 +4,7 @@ import { showConnections } from './access.js';
 import { countContainers } from './attachments.js';
 import { showClients } from './clients.js';
 import { Containers } from './containers.js';
-import { ask, repeat } from './daemon.js';
+import { ask, Feed, repeat, takeKey } from './daemon.js';
 import { byId, number, plural } from './dom.js';
 import { showEdges } from './edges.js';
 import { listen } from './events.js';
@@ -14,80 +14,121 @@ import { showProblems } from './problems.js';
 import { Trace } from './trace.js';
 import { Ways } from './ways.js';
 
+/** With these, the page notices a silent daemon within 7 s. */
+const PulseMilliseconds = 2_000;
+const Promptly = { timeout: 5_000 };
+
 const ways = new Ways();
-const containers = new Containers(new Trace(() => containers.draw()));
+const trace = new Trace(() => containers.draw());
+const containers = new Containers(trace, () => networks.choose(null));
 const networks = new Networks(network => containers.ofNetwork(network));
 const hosts = new Hosts(ways, name => containers.find(name));
+
+/** The daemon's last answers. */
+let status = null;
+let nodes = [];
+let rows = [];
+let endpoints = [];
 
 /** What hosts say is wrong. */
 let told = [];
 
+const { promise: hasStatus, resolve: gotStatus } = Promise.withResolvers();
+
+// Elsewhere `meshnet init` or `meshnet join` comes first.
+const isInMesh = () => status.Node !== '';
+
 /** Hosts may ask each other. */
-let canAsk = false;
+const canAsk = () => Boolean(status?.Admin);
 
-/** The last refresh failed, so nothing on the page is known to be current. */
-let isStale = false;
-let refreshedAt = new Date();
+takeKey();
 
-const refreshSoon = repeat(async () => {
-  try {
-    await refresh();
-    refreshedAt = new Date();
-    isStale = false;
-    say('Live', 'well');
-  } catch (error) {
-    isStale = true;
-    say(`As of ${refreshedAt.toLocaleTimeString('en-GB')}: ${error.message}`, 'broken');
-  }
-
-  show();
+// A browser opens six connections to a server. The events and the paths take two, and each of these loops one.
+const pulse = new Feed(loadHosts, show, PulseMilliseconds);
+const feeds = [pulse, new Feed(loadProblems, show, PulseMilliseconds), new Feed(loadContainers, show)];
+const surveySoon = repeat(async () => {
+  await hasStatus;
+  await showConnections(canAsk());
+  trace.follow(endpoints);
+  await showAccess(canAsk());
 });
+
 // The browser knows at once that it has lost the network, or has it back.
 ['offline', 'online'].forEach(change => addEventListener(change, refreshSoon));
-document.addEventListener('visibilitychange', refreshSoon);
-ways.survey(() => (canAsk ? hosts.answering : []), () => {
-  hosts.draw();
+document.addEventListener('visibilitychange', () => {
   show();
+  refreshSoon();
 });
+addEventListener('hashchange', () => {
+  takeKey();
+  surveySoon();
+});
+ways.survey(() => (canAsk() ? hosts.answering : []), show);
 
-async function refresh() {
-  const status = await ask('status');
-  // Elsewhere `meshnet init` or `meshnet join` comes first.
-  const isInMesh = status.Node !== '';
-  byId('place').textContent = isInMesh ? `seen from ${status.Node}` : '';
-  canAsk = Boolean(status.Admin);
-  listen(canAsk, refreshSoon);
-  const access = Promise.all([showAccess(canAsk), showConnections(canAsk)]);
-  const [problems, nodes, rows, endpoints] = await Promise.all([findProblems(status), ...(isInMesh ? ['nodes', 'networks', 'endpoints'].map(ask) : [[], [], []])]);
-  told = problems;
-  const [byHost, byNetwork] = ['Node', 'Network'].map(field => Map.groupBy(endpoints, endpoint => endpoint[field]));
-  nodes.forEach(node => { node.Containers = countContainers(byHost.get(node.Name) ?? []); });
-  rows.forEach(row => { row.Containers = countContainers(byNetwork.get(row.Name) ?? []); });
-  byId('facts').textContent = `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable · ${plural(rows.length, 'network')} · ${plural(countContainers(endpoints), 'container')}`;
-  hosts.show(nodes, status.Edges ?? []);
-  containers.show(endpoints);
-  showEdges(status.Edges ?? []);
-  show();
-  if (isInMesh) {
-    await networks.show(rows);
-  }
-
-  await Promise.all([access, showClients(endpoints.some(endpoint => endpoint.IsClient))]);
+function refreshSoon() {
+  feeds.forEach(feed => feed.refreshSoon());
+  surveySoon();
 }
 
-async function findProblems(status) {
-  byId('survey-trouble').textContent = canAsk || status.Node === '' ? '' : 'Other hosts are not queried, because meshnet.admin.enabled is off here.';
-  return canAsk ? ask('survey/problems') : status.ProblemDetails.map(({ Text, Code, Remedy }) => ({ Text, Code, Command: Remedy, Hosts: [status.Node || 'this host'] }));
+async function loadHosts() {
+  status = await ask('status', Promptly);
+  gotStatus();
+  byId('place').textContent = isInMesh() ? `seen from ${status.Node}` : '';
+  listen(canAsk(), refreshSoon);
+  nodes = isInMesh() ? await ask('nodes', Promptly) : [];
+  ways.follow(nodes);
+  showEdges(status.Edges ?? []);
+  showHosts();
+}
+
+async function loadProblems() {
+  await hasStatus;
+  const isAlone = isInMesh() && !canAsk();
+  byId('survey-trouble').textContent =
+    isAlone ? 'Other hosts are not queried, because meshnet.admin.enabled is off here.' : '';
+  const own = ({ Text, Code, Remedy }) => ({ Text, Code, Command: Remedy, Hosts: [status.Node || 'this host'] });
+  told = canAsk() ? await ask('survey/problems') : status.ProblemDetails.map(own);
+  ways.followProblems(told, nodes);
+}
+
+async function loadContainers() {
+  await hasStatus;
+  [rows, endpoints] = isInMesh() ? [await ask('networks'), await ask('endpoints')] : [[], []];
+  const byNetwork = Map.groupBy(endpoints, endpoint => endpoint.Network);
+  rows.forEach(row => { row.Containers = countContainers(byNetwork.get(row.Name) ?? []); });
+  containers.show(endpoints);
+  trace.follow(endpoints);
+  showHosts();
+  await networks.show(rows, isInMesh());
+  await showClients(endpoints.some(endpoint => endpoint.IsClient));
+}
+
+function showHosts() {
+  const byHost = Map.groupBy(endpoints, endpoint => endpoint.Node);
+  nodes.forEach(node => { node.Containers = countContainers(byHost.get(node.Name) ?? []); });
+  byId('facts').textContent = [
+    `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable`,
+    plural(rows.length, 'network'),
+    plural(countContainers(endpoints), 'container'),
+  ].join(' · ');
+  hosts.show(nodes, status.Edges ?? []);
 }
 
 function show() {
-  const problems = [...ways.problems(id => hosts.nameOf(id)), ...told];
-  showProblems(problems, isStale);
-  const count = isStale ? '?' : number(problems.length);
-  document.title = `${isStale || problems.length > 0 ? `(${count}) ` : ''}MeshNet`;
-}
+  const failed = feeds.find(feed => feed.error !== '');
+  const state = failed ? 'stale' : feeds.every(feed => feed.isCurrent) ? 'live' : 'loading';
+  const since = failed?.at ? `As of ${failed.at.toLocaleTimeString('en-GB')}` : 'No data';
+  const texts = { live: 'Live', loading: 'Loading …', stale: `${since}: ${failed?.error}` };
+  if (byId('connection').textContent !== texts[state]) {
+    byId('connection').textContent = texts[state];
+  }
 
-function say(text, state) {
-  byId('connection').textContent = text;
-  byId('connection').dataset.state = state;
+  document.body.dataset.state = state;
+  hosts.isKnown = pulse.isCurrent;
+  hosts.draw();
+
+  const problems = [...ways.problems(id => hosts.nameOf(id)), ...told, ...containers.problems];
+  showProblems(problems, state);
+  const count = failed ? '?' : number(problems.length);
+  document.title = `${failed || problems.length > 0 ? `(${count}) ` : ''}MeshNet`;
 }

@@ -1,12 +1,12 @@
 // The networks, who owns the addresses of the chosen one, and what gets into them: ingress ports and policy refusals.
 
-import { ask } from './daemon.js';
+import { ask, askPrivate } from './daemon.js';
 import { both, byId, names, number, plural } from './dom.js';
 import { Rows } from './rows.js';
 import { showSpace } from './space.js';
 
 /** Where the subnets of new networks come from: a space, but no network. */
-const Pool = { Id: '', Name: '', Subnet: '', FurtherSubnets: [], State: 'open' };
+const Pool = { Id: '', Name: '', Subnet: '', FurtherSubnets: [], State: 'open', Options: {} };
 
 export class Networks {
   #networks = [Pool];
@@ -14,16 +14,22 @@ export class Networks {
 
   /** @param changed is told the name of the network whose containers to show, or nothing for all */
   constructor(changed) {
-    this.list = new Rows(byId('network-list'), network => this.#row(network), async id => {
-      this.#chosen = id === this.#chosen ? null : id;
-      changed(this.#networks.find(network => network.Id === this.#chosen)?.Name ?? '');
-      await this.#draw();
-    });
+    this.changed = changed;
+    const toggle = id => this.choose(id === this.#chosen ? null : id);
+    this.list = new Rows(byId('network-list'), network => this.#row(network), toggle);
   }
 
   /** @param networks as /meshnet/networks lists them */
-  async show(networks) {
-    this.#networks = [...networks, Pool];
+  async show(networks, isInMesh) {
+    this.#networks = isInMesh ? [...networks, Pool] : [];
+    const isGone = this.#chosen !== null && !this.#networks.some(network => network.Id === this.#chosen);
+    await (isGone ? this.choose(null) : this.#draw());
+  }
+
+  /** @param id null for none */
+  async choose(id) {
+    this.#chosen = id;
+    this.changed(this.#networks.find(network => network.Id === id)?.Name ?? '');
     await this.#draw();
   }
 
@@ -47,14 +53,20 @@ export class Networks {
 
   #row(network) {
     const pressed = network.Id === this.#chosen;
+    const subnets = both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet);
+    const marks = [network.Internal && 'internal', isEncrypted(network) && 'encrypted'];
+    const state = [network.State, ...marks].filter(Boolean);
     return network === Pool ? { key: '', cells: ['New networks', 'automatic subnets', '', ''], pressed } : {
       key: network.Id,
-      cells: [nameOf(network), both([network.Subnet, ...network.FurtherSubnets].join(', '), network.IPv6Subnet), network.State, number(network.Containers)],
+      cells: [nameOf(network), subnets, state.join(', '), number(network.Containers)],
       broken: network.State === 'open' ? -1 : 2,
       pressed,
     };
   }
 }
+
+/** Reads the option as the daemon does. */
+const isEncrypted = ({ Options }) => /^(|1|t|true)$/i.test(Options.encrypted ?? Options['meshnet.encrypted'] ?? 'no');
 
 /** Networks of other drivers have no name in the mesh. */
 const nameOf = network => network.Name || network.Subnet;
@@ -86,15 +98,17 @@ const refusals = new Rows(byId('refusal-list'), ({ From, To, Name, What, Packets
 
 /** @param canAsk whether hosts may ask each other */
 export async function showAccess(canAsk) {
-  await Promise.all([
-    survey(canAsk, 'survey/ingress', ingress, 'ingress-note', ports => [ports, ports.length === 0 ? 'None. The label meshnet.ingress opens a port on every host.' : '']),
-    survey(canAsk, 'survey/refusals', refusals, 'refusal-note', report => [report.Refusals, describeRefusals(report)]),
-  ]);
+  const none = 'None. The label meshnet.ingress opens a port on every host.';
+  await survey(canAsk && ask('survey/ingress'), ingress, 'ingress-note', ports => [ports, ports.length ? '' : none]);
+  const describe = report => [report.Refusals, describeRefusals(report)];
+  await survey(canAsk && askPrivate('survey/refusals'), refusals, 'refusal-note', describe);
 }
 
 /** A failure is told in its own section, and leaves the rest of the page live. */
-async function survey(canAsk, path, list, note, describe) {
-  const [rows, text] = canAsk ? await ask(path).then(describe, error => [[], `Unknown: ${error.message}`]) : [[], 'Unknown, because other hosts cannot be queried.'];
+async function survey(answer, list, note, describe) {
+  const [rows, text] = answer
+    ? await answer.then(describe, error => [[], `Unknown: ${error.message}`])
+    : [[], 'Unknown, because other hosts cannot be queried.'];
   list.show(rows);
   byId(note).textContent = text;
 }

@@ -8,20 +8,25 @@ const NamedMost = 3;
 
 let all = false;
 
-/** @param problems [{ Text, Hosts, Code?, Command? }]; hosts of earlier versions send neither code nor command */
-export function showProblems(problems, isStale) {
-  if (!differs(byId('problem-list'), [problems, all, isStale])) {
+/**
+ * @param problems [{ Text, Hosts, Code?, Command? }]; hosts of earlier versions send neither code nor command
+ * @param state of the page's data: "live", "loading" or "stale"
+ */
+export function showProblems(problems, state) {
+  if (!differs(byId('problem-list'), [problems, all, state])) {
     return;
   }
 
   const verdict = problems.length === 0 ? 'No problems' : plural(problems.length, 'problem');
-  byId('verdict').textContent = isStale ? 'State unknown: the daemon does not answer' : verdict;
-  byId('problems').dataset.state = problems.length === 0 && !isStale ? 'well' : 'broken';
+  const verdicts = { live: verdict, loading: 'Loading …', stale: 'State unknown: the daemon does not answer' };
+  const tones = { live: problems.length === 0 ? 'well' : 'broken', loading: '', stale: 'broken' };
+  byId('verdict').textContent = verdicts[state];
+  byId('problems').dataset.state = tones[state];
   const shown = problems.slice(0, all ? undefined : ShownAtFirst).map(problem);
   if (shown.length < problems.length) {
     const more = () => {
       all = true;
-      showProblems(problems, isStale);
+      showProblems(problems, state);
     };
     shown.push(element('li', {}, element('button', { type: 'button', click: more }, `Show ${problems.length - shown.length} more`)));
   }

@@ -1,13 +1,22 @@
 // Two containers, and what is on the way between them.
 
 import { describeAccess } from './access.js';
-import { isContainer, keyOf, onSharedNetwork } from './attachments.js';
+import { healthOf, isContainer, keyOf, onSharedNetwork, portsOf } from './attachments.js';
 import { command } from './command.js';
 import { ask } from './daemon.js';
-import { byId, element } from './dom.js';
+import { both, byId, element } from './dom.js';
+
+/** Each of two hosts may take 8 s for a step. */
+const Patiently = { timeout: 60_000 };
 
 export class Trace {
   #chosen = [];
+
+  /** What the panel was last made from. */
+  #shown = '';
+
+  /** The chosen container that no longer runs, if there is one. */
+  #stopped = null;
   #panel = byId('trace');
 
   /** @param changed is called when other containers are chosen than before */
@@ -34,20 +43,54 @@ export class Trace {
     }
 
     this.#chosen = [...before, endpoints];
-    const [from, to] = this.#chosen;
-    if (to) {
-      this.#follow(...onSharedNetwork(from, to));
-    } else {
-      this.#show(element('p', {}, 'From ', element('strong', {}, from[0].Name), ` on ${from[0].Node}: choose the container to reach.`), isContainer(from[0]) ? describeAccess(from) : '');
+    this.#stopped = null;
+    this.#shown = '';
+    this.#draw();
+  }
+
+  /** @param endpoints those of all containers. One that is recreated keeps its name, but not its id. */
+  follow(endpoints) {
+    const found = this.#chosen.map(([chosen]) => endpoints.filter(one =>
+      keyOf(one) === keyOf(chosen) || (one.Name !== '' && one.Name === chosen.Name && one.Node === chosen.Node)));
+    this.#stopped = this.#chosen.find((_, index) => found[index].length === 0)?.[0] ?? null;
+    this.#chosen = found.map((own, index) => (own.length > 0 ? own : this.#chosen[index]));
+    if (this.#chosen.length > 0) {
+      this.#draw();
+      this.changed();
     }
   }
 
-  async #follow(from, to) {
-    const pair = this.#chosen;
+  #draw() {
+    const [from, to] = this.#chosen;
+    if (to && !this.#stopped) {
+      const pair = onSharedNetwork(from, to);
+      if (this.#isNew(JSON.stringify(pair))) {
+        this.#trace(...pair);
+      }
+
+      return;
+    }
+
+    const content = this.#stopped ? [describeStop(this.#stopped)] : describeOne(from);
+    if (this.#isNew(content.map(part => part.textContent).join())) {
+      this.#show(...content);
+    }
+  }
+
+  /** A panel that has nothing new is left alone, with the focus and the selection in it. */
+  #isNew(content) {
+    const isNew = content !== this.#shown;
+    this.#shown = content;
+    return isNew;
+  }
+
+  async #trace(from, to) {
+    const asked = this.#shown;
     this.#show(element('p', {}, 'Tracing the path from ', element('strong', {}, from.Name), ' to ', element('strong', {}, to.Name), ' …'));
-    const result = await ask(`survey/trace/${from.Id}/${to.Id}`).then(report => describe(report, from, to), error => [element('p', { class: 'broken' }, error.message)]);
-    if (this.#chosen === pair) {
-      this.#show(...result);
+    const result = await ask(`survey/trace/${from.Id}/${to.Id}`, Patiently)
+      .then(report => describe(report, from, to), error => [element('p', { class: 'broken' }, error.message)]);
+    if (this.#shown === asked) {
+      this.#show(...result, element('p', { class: 'aside' }, `Traced at ${new Date().toLocaleTimeString('en-GB')}`));
     }
   }
 
@@ -58,9 +101,27 @@ export class Trace {
 
   #close() {
     this.#chosen = [];
+    this.#shown = '';
     this.#panel.hidden = true;
     this.changed();
   }
+}
+
+const describeStop = ({ Name, Node }) =>
+  element('p', { class: 'broken' }, `${Name} on ${Node} has stopped, or has left the mesh’s networks.`);
+
+function describeOne(endpoints) {
+  const [first] = endpoints;
+  const facts = [
+    ...endpoints.map(one => `${both(one.Address, one.IPv6Address)} on ${one.Network}`),
+    healthOf(first) === 'none' ? '' : healthOf(first),
+    portsOf(first).join(', '),
+  ];
+  return [
+    element('p', {}, 'From ', element('strong', {}, first.Name), ` on ${first.Node}: choose the container to reach.`),
+    element('p', { class: 'aside' }, facts.filter(Boolean).join(' · ')),
+    ...(isContainer(first) ? [describeAccess(endpoints)] : []),
+  ];
 }
 
 function describe({ Works, Fault, Steps, Halves, Unverified }, from, to) {

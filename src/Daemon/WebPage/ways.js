@@ -3,8 +3,11 @@
 import { ask, pause, seen } from './daemon.js';
 import { names } from './dom.js';
 
-/** The daemon gives an answer again that is younger. */
+/** How often a host tries its ways while nothing changes. */
 const RoundMilliseconds = 60_000;
+
+/** The daemon gives an answer again that is younger. */
+const CacheMilliseconds = 5_000;
 
 /** What may be lost between two hosts: what the host that tried says of it, whether that was on the way to it, and the words. */
 const Losses = [
@@ -18,37 +21,72 @@ export class Ways {
   /** Of each pair of hosts whose way was tried: { one, other, isEncrypted, lost: [{ what, from, to }] }, as it was the last time. */
   #tried = new Map();
 
+  /** The same of the ways that this host's daemon knows to be down. That is newer than any try. */
+  #down = new Map();
+
+  /** By host: when it last tried its ways. */
+  #triedAt = new Map();
+
+  /** The hosts whose ways may have changed since. */
+  #doubted = new Set();
+
+  /** What last stood for the state of each host's ways. */
+  #signs = new Map();
+
   /** Rises with every try. */
   version = 0;
 
   get count() {
-    return this.#tried.size;
+    return new Set([...this.#tried.keys(), ...this.#down.keys()]).size;
   }
 
   get broken() {
-    return [...this.#tried.values()].filter(way => way.lost.length > 0);
+    return [...new Map([...this.#tried, ...this.#down]).values()].filter(way => way.lost.length > 0);
+  }
+
+  /** @param nodes as /meshnet/nodes lists them, and `meshnet node ls` shows them */
+  follow(nodes) {
+    const self = nodes.find(node => node.Self)?.Id;
+    const peers = nodes.filter(node => self && !node.Self && node.Status === 'alive');
+    this.#down = new Map(peers.filter(peer => peer.Path === 'none').map(({ Id }) =>
+      [keyOf(self, Id), { one: self, other: Id, lost: [{ what: 'Containers’ packets', from: self, to: Id }] }]));
+    this.#doubtIfChanged(self, 'paths', peers.map(peer => [peer.Id, peer.Path, peer.Relay, peer.Encryption]));
+  }
+
+  /** A host whose problems have changed may have lost or regained a way. */
+  followProblems(problems, nodes) {
+    for (const { Id, Name } of nodes) {
+      const own = problems.filter(problem => problem.Hosts.includes(Name));
+      this.#doubtIfChanged(Id, 'problems', own.map(problem => problem.Code).sort());
+    }
   }
 
   /** "open", "encrypted" (and open), "broken", or "untried". */
   stateOf(one, other) {
-    const way = this.#tried.get(keyOf(one, other));
+    const way = this.#down.get(keyOf(one, other)) ?? this.#tried.get(keyOf(one, other));
     return way ? (way.lost.length > 0 ? 'broken' : way.isEncrypted ? 'encrypted' : 'open') : 'untried';
   }
 
   /** @param hosts gives those that answer the mesh at the moment */
   async survey(hosts, changed) {
     for (;;) {
-      const began = performance.now();
-      const asked = hosts();
-      for (const host of asked) {
-        await seen();
-        // A host that gives no answer is a problem of its own, and the list of problems has it.
-        this.#take(host.Id, await ask(`survey/ways/${host.Id}`).catch(() => []), new Set(hosts().map(other => other.Id)));
-        changed();
+      await seen();
+      const host = this.#next(hosts());
+      if (!host) {
+        await pause(500);
+        continue;
       }
 
-      // Nobody is known yet when the page opens.
-      await pause(Math.max(1_000, asked.length && RoundMilliseconds - (performance.now() - began)));
+      this.#doubted.delete(host);
+      // A host that gives no answer is a problem of its own, and the list of problems has it.
+      const rows = await ask(`survey/ways/${host}`).catch(() => []);
+      this.#triedAt.set(host, performance.now());
+      if (rows.length === 0 && hosts().length > 1) {
+        this.#doubted.add(host);
+      }
+
+      this.#take(host, rows, new Set(hosts().map(other => other.Id)));
+      changed();
     }
   }
 
@@ -62,10 +100,27 @@ export class Ways {
     }));
   }
 
+  /** A doubt counts as most of a round's age, so that doubted hosts go first but cannot keep the others waiting. */
+  #next(hosts) {
+    const bonus = id => (this.#doubted.has(id) ? RoundMilliseconds - CacheMilliseconds : 0);
+    const ageOf = id => performance.now() - (this.#triedAt.get(id) ?? -RoundMilliseconds) + bonus(id);
+    return hosts.map(host => host.Id).filter(id => ageOf(id) >= RoundMilliseconds)
+      .sort((one, other) => ageOf(other) - ageOf(one))[0];
+  }
+
+  #doubtIfChanged(host, subject, state) {
+    const [key, sign] = [`${host} ${subject}`, JSON.stringify(state)];
+    if (this.#signs.get(key) !== sign) {
+      this.#signs.set(key, sign);
+      this.#doubted.add(host);
+      this.version++;
+    }
+  }
+
   /** The ways to hosts that do not answer are nobody's fault but theirs. */
   #take(host, rows, answering) {
     for (const [key, { one, other }] of this.#tried) {
-      if (!answering.has(one) || !answering.has(other)) {
+      if (one === host || !answering.has(one) || !answering.has(other)) {
         this.#tried.delete(key);
       }
     }

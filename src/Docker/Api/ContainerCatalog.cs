@@ -139,7 +139,9 @@ internal sealed class ContainerCatalog
         (NodeId host, EndpointRecord record) = (reachable[0].Host, attachments[0].Endpoint);
         string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
         StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
-        ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode().SetItem(MeshContainer.HostLabel, hostName);
+        ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode()
+            .Remove(ContainerLabels.Published)
+            .SetItem(MeshContainer.HostLabel, hostName);
         EndpointHealth health = sharer?.Health ?? record.Health;
         if (health != health.ByDocker())
         {

@@ -36,14 +36,16 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
         JsonRoutes.Get(reading, "/meshnet/survey/refusals", ModelJson.Default.RefusalReport, context =>
             _refusals.GetAsync("", () => RefusalsAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists what policies denied on all hosts within the last hour")
-            .WithDescription($"Cached for 4 s. At most {RefusalsMax} rows, those with the most packets.");
+            .WithDescription($"Cached for 4 s. At most {RefusalsMax} rows, those with the most packets.")
+            .AsPrivate();
         JsonRoutes.Get(writing, "/meshnet/connections", ModelJson.Default.ContainerAccessArray, context =>
                 control.Service<IMeshPolicy>().ConnectionsAsync(context.RequestAborted))
             .Describe("Lists the rules and the recorded connections of this host's containers");
         JsonRoutes.Get(reading, "/meshnet/survey/connections", ModelJson.Default.ConnectionReport, context =>
             _connections.GetAsync("", () => ConnectionsAsync(context.RequestAborted), context.RequestAborted))
             .Describe("Lists the rules and the recorded connections of the containers of all hosts")
-            .WithDescription("Cached for 4 s.");
+            .WithDescription("Cached for 4 s.")
+            .AsPrivate();
     }
 
     public void Dispose()

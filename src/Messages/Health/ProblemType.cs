@@ -31,6 +31,9 @@ public abstract record ProblemType(string Code, Severity Severity, string Messag
     /// <summary>A notice replaces the earlier one about its subject, even if the message differs.</summary>
     public bool KeepsOnlyLatest { get; init; }
 
+    /// <summary>A notice that names what a container looked up or called. Over TCP, it needs a credential.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>For the reference page: the usual causes, and what to do where one command is not enough.</summary>
     public string Help { get; init; } = "";
 

@@ -20,6 +20,9 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// </summary>
     public const string EgressToHosts = "meshnet.egress-to-hosts";
 
+    /// <summary>A host adds this label with its ports that lead to a container, as "8080/tcp,53/udp".</summary>
+    public const string Published = "meshnet.published";
+
     private readonly byte[]? _encoded;
 
     private ContainerLabels(byte[] encoded) => _encoded = encoded;

@@ -37,6 +37,7 @@ public static class EgressProblems
     {
         Help = "A list also covers Docker's bridges, routed networks, and hosts that expose a network. The notice ends "
             + "an hour after the last refusal there.",
+        IsPrivate = true,
         MessageHasAdvice = true,
     };
 
@@ -98,6 +99,7 @@ public static class EgressProblems
         Remedy.Inspect("meshnet policy ls"))
     {
         Help = "An egress list restricts DNS lookups too. The notice ends an hour after the last refused one.",
+        IsPrivate = true,
         MessageHasAdvice = true,
     };
 

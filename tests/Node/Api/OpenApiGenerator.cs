@@ -16,7 +16,10 @@ internal static partial class OpenApiGenerator
 {
     private const string Introduction =
         "Served on the daemon's own socket, /run/meshnet/meshnet.sock, which only root can open, and on TCP port 8558. Over TCP, an operation marked with a lock needs "
-        + "`meshnet.management.token`, and gets 403 while `meshnet.management.read-only` is true, or 405 below /cluster as in Akka. A client that exceeds a limit gets "
+        + "`meshnet.management.token`, and gets 403 while `meshnet.management.read-only` is true, or 405 below "
+        + "/cluster as in Akka. "
+        + "One that also lists `pageKey` takes the key in the link of `meshnet page` too, and works while read-only. "
+        + "A client that exceeds a limit gets "
         + "413, 429 or 503. Routes that need no token also answer HEAD, except for streams. Every response has an `X-Request-Id` header, the client's own if it sent one.";
 
     private static readonly JsonSerializerOptions s_format = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -42,7 +45,9 @@ internal static partial class OpenApiGenerator
             ["paths"] = paths,
             ["components"] = new JsonObject
             {
-                ["securitySchemes"] = JsonNode.Parse("""{"token": {"type": "http", "scheme": "bearer"}}"""),
+                ["securitySchemes"] = JsonNode.Parse("""
+                    {"token": {"type": "http", "scheme": "bearer"}, "pageKey": {"type": "http", "scheme": "bearer"}}
+                    """),
                 ["responses"] = errors,
                 ["schemas"] = Schemas(References(paths).Concat(References(errors))),
             },
@@ -63,8 +68,12 @@ internal static partial class OpenApiGenerator
             ("parameters", isField[false].Any() ? new JsonArray([.. isField[false].Select(parameter => Parameter(route, parameter))]) : null),
             ("requestBody", body),
             ("responses", Responses(route, path)),
-            ("security", needsToken ? JsonNode.Parse("""[{"token": []}]""") : null));
+            ("security", needsToken ? JsonNode.Parse("""[{"token": []}]""") : ReadersOf(route)));
     }
+
+    private static JsonNode? ReadersOf(RouteEndpoint route) => route.Metadata.GetMetadata<PrivateMark>() is null
+        ? null
+        : JsonNode.Parse("""[{"token": []}, {"pageKey": []}]""");
 
     private static JsonObject Parameter(RouteEndpoint route, RouteParameter parameter)
     {

@@ -37,7 +37,7 @@ internal sealed class Served : IAsyncDisposable
 
     public Uri Url => new(Server.Urls.Single(url => url.Contains("127.0.0.1", StringComparison.Ordinal)));
 
-    private string SocketPath => Path.Combine(_directory.Path, "cli.sock");
+    public string SocketPath => Path.Combine(_directory.Path, "cli.sock");
 
     /// <param name="change">Makes other settings of those that allow writing with <see cref="Token"/>.</param>
     public static async Task<Served> StartAsync(Func<ManagementSettings, ManagementSettings>? change = null)

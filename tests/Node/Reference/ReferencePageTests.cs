@@ -93,7 +93,7 @@ public sealed class ReferencePageTests
     private static string[] Route(string method, string path, JsonElement operation) =>
     [
         $"`{method} {path}`",
-        operation.TryGetProperty("security", out _) ? "yes" : "",
+        !operation.TryGetProperty("security", out JsonElement any) ? "" : any.GetArrayLength() > 1 ? "or key" : "yes",
         AskableRoutes.Contain(method, path) ? "yes" : "",
         operation.GetProperty("summary").GetString()!,
     ];

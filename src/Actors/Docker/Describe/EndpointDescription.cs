@@ -26,6 +26,12 @@ public static class EndpointDescription
             labels = labels.With(ContainerLabels.Ipv6Off, "true");
         }
 
+        LabelRequest? label = LabelRequest.Read(EngineNames.NoneMode, container.Labels);
+        if (PublishedBy(container.Ports.Concat(label?.Ports ?? [])) is { Length: > 0 } published)
+        {
+            labels = labels.With(ContainerLabels.Published, published);
+        }
+
         string[] services = container.Labels.Services();
         foreach (EngineEndpoint endpoint in container.Endpoints)
         {
@@ -46,7 +52,8 @@ public static class EndpointDescription
                 yield return described;
             }
         }
-        if (LabelRequest.Read(EngineNames.NoneMode, container.Labels) is not { } label)
+
+        if (label is null)
         {
             yield break;
         }
@@ -95,6 +102,13 @@ public static class EndpointDescription
     /// <summary>Several sysctls make Docker leave the address out, so its own report decides.</summary>
     private static bool LacksIpv6(EngineEndpoint endpoint, NetworkRecord? network) =>
         network?.Ipv6 is not null && endpoint is { Address.Length: > 0, Ipv6Address: "" };
+
+    private static string PublishedBy(IEnumerable<EnginePort> bindings)
+    {
+        IEnumerable<string> ports =
+            bindings.Select(one => string.Join('/', one.ContainerPort.Split('/').Skip(1).Prepend(one.HostPort)));
+        return string.Join(',', ExposedPorts.Gather(ports).Take(ExposedPorts.RangesMax));
+    }
 
     private static EndpointKind KindOf(NetworkView network, DescribeEndpoint described) =>
         described.IsJob ? EndpointKind.Job : EndpointNames.KindOf(network, described.IsNameGenerated);

@@ -1,0 +1,142 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace MeshNet.Page.Tests;
+
+/// <summary>A page that stays open over a healthy mesh, while something goes wrong.</summary>
+public sealed class FreshnessTests(Browser browser) : IClassFixture<Browser>, IAsyncLifetime
+{
+    /// <summary>Counts the elements that show the colour which a live page has for "good".</summary>
+    private const string CountGreen = """
+        () => [...document.querySelectorAll('body *')].filter(one => {
+          const { color, fill, stroke, borderLeftColor } = getComputedStyle(one);
+          return [color, fill, stroke, borderLeftColor].includes('rgb(26, 115, 64)');
+        }).length
+        """;
+
+    private MadeUpMesh _mesh = null!;
+    private IPage _page = null!;
+
+    private ILocator Verdict => _page.Locator("#verdict");
+
+    private ILocator Paths => _page.Locator("#ways");
+
+    public async Task InitializeAsync()
+    {
+        _mesh = await MadeUpMesh.StartAsync(hosts: 3, containers: 12, isHealthy: true);
+        if (Browser.Program is not null)
+        {
+            _page = await browser.OpenAsync(_mesh);
+            await Expect(Paths).ToHaveTextAsync("All 3 paths are open");
+        }
+    }
+
+    public async Task DisposeAsync()
+    {
+        await browser.ClosePagesAsync();
+        await _mesh.DisposeAsync();
+    }
+
+    [BrowserFact]
+    public async Task A_frozen_daemon_is_told_within_ten_seconds_and_the_page_recovers()
+    {
+        await _page.RouteAsync("**/meshnet/**", _ => { });
+
+        await Expect(_page.Locator("#connection"))
+            .ToHaveTextAsync(new Regex(@"^As of \d\d:\d\d:\d\d: .* not answered"), new() { Timeout = 10_000 });
+        await NothingIsKnown();
+
+        await _page.UnrouteAllAsync();
+        await Expect(Verdict).ToHaveTextAsync("No problems");
+    }
+
+    [BrowserFact]
+    public async Task A_stopped_daemon_leaves_nothing_green()
+    {
+        Assert.NotEqual(0, await _page.EvaluateAsync<int>(CountGreen));
+
+        await _page.Context.SetOfflineAsync(true);
+
+        await NothingIsKnown();
+    }
+
+    [BrowserFact]
+    public async Task An_answer_that_never_comes_holds_up_no_other()
+    {
+        await _page.RouteAsync("**/survey/problems", _ => { });
+        await _page.WaitForRequestAsync("**/survey/problems");
+
+        _mesh.Change("web-1", _ => null);
+
+        await Expect(_page.Locator("#facts")).ToContainTextAsync("11 containers");
+        await Expect(Verdict).ToContainTextAsync("State unknown");
+        await _page.UnrouteAllAsync();
+        await Expect(Verdict).ToHaveTextAsync("No problems");
+    }
+
+    /// <summary>Without a sign of change, a path is probed again only after a minute.</summary>
+    [BrowserFact]
+    public async Task A_cut_path_shows_as_soon_as_one_of_its_hosts_knows()
+    {
+        _mesh.SetPath(isCut: true);
+        await Expect(Paths).ToHaveTextAsync("1 broken path", new() { Timeout = 10_000 });
+        _mesh.SetPath(isCut: false);
+        await Expect(Paths).ToHaveTextAsync("All 3 paths are open", new() { Timeout = 10_000 });
+
+        _mesh.IsFarPathCut = true;
+        await Expect(Paths).ToHaveTextAsync("1 broken path", new() { Timeout = 20_000 });
+    }
+
+    [BrowserFact]
+    public async Task The_summary_names_a_service_without_a_healthy_container()
+    {
+        _mesh.Change("web-1", one => one with { Aliases = ["web-1", "billing"], Health = EndpointHealth.Unhealthy });
+
+        await Expect(Verdict).ToHaveTextAsync("1 problem");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("billing on network demo has 0 of 1");
+    }
+
+    [BrowserFact]
+    public async Task The_panel_follows_its_container()
+    {
+        ILocator panel = _page.Locator("#trace");
+        await _page.Locator("#container-list").GetByText("web-1", new() { Exact = true }).PressAsync("Enter");
+        await Expect(panel).ToContainTextAsync("10.0.0.2 on demo · healthy");
+
+        _mesh.Change("web-1", one => one with { ContainerId = new('f', 64), Health = EndpointHealth.Starting });
+        _mesh.Happens(_mesh.Members[0], EventKind.EndpointChanged, "web-1 was recreated");
+        await Expect(panel).ToContainTextAsync("10.0.0.2 on demo · starting");
+
+        _mesh.Change("web-1", _ => null);
+        _mesh.Happens(_mesh.Members[0], EventKind.EndpointEnded, "web-1 has ended");
+        await Expect(panel).ToContainTextAsync("web-1 on docker-node1 has stopped");
+    }
+
+    [BrowserFact]
+    public async Task The_filter_of_a_network_can_be_cleared_and_ends_with_the_network()
+    {
+        ILocator backend = _page.Locator("#network-list button").Filter(new() { HasText = "backend" });
+        ILocator range = _page.Locator("#page-range");
+        await backend.PressAsync("Enter");
+        await Expect(range).ToHaveTextAsync("1–4 of 4");
+        await _page.GetByRole(AriaRole.Button, new() { Name = "Show all" }).PressAsync("Enter");
+        await Expect(range).ToHaveTextAsync("1–12 of 12");
+
+        await backend.PressAsync("Enter");
+        await Expect(range).ToHaveTextAsync("1–4 of 4");
+        _mesh.ChangeNetworks(network => network.Record.Name == "backend" ? null : network);
+
+        await Expect(range).ToHaveTextAsync("1–8 of 8");
+        await Expect(_page.Locator("#containers-title")).ToHaveTextAsync("Containers");
+    }
+
+    private async Task NothingIsKnown()
+    {
+        await Expect(_page.Locator("#host-list td[data-heading='State']"))
+            .ToHaveTextAsync(["unknown", "unknown", "unknown"]);
+        await Expect(Verdict).ToContainTextAsync("State unknown");
+        await Expect(Paths).ToContainTextAsync("unknown");
+        Assert.Equal(0, await _page.EvaluateAsync<int>(CountGreen));
+    }
+}
