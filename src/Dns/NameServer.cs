@@ -17,7 +17,7 @@ internal sealed class NameServer : INameServer
     /// <summary>Checks between two comparisons of the sandbox's tables, which makes 20 s.</summary>
     private const int ChecksPerComparison = 4;
 
-    /// <summary>Heartbeats after which an exit's servers are added to resolv.conf: no other server may stand in.</summary>
+    /// <summary>Heartbeats after which an exit's servers are added to resolv.conf: no other may stand in.</summary>
     private const int BeatsBeforeExitFallback = 2;
 
     /// <summary>Checks that may miss the file before the sandbox counts as gone.</summary>
@@ -290,7 +290,8 @@ internal sealed class NameServer : INameServer
     }
 
     private ImmutableArray<DnsFallback> FallbacksFor(NameTable table) =>
-        _fallback?.For(table) ?? _servers.FallbacksTo(table.Lookups?.ExitServers is null ? [] : _chosen.ThroughExit(table));
+        _fallback?.For(table)
+        ?? _servers.FallbacksTo(table.Lookups?.ExitServers is null ? [] : _chosen.ThroughExit(table));
 
     private void UpdateRules(bool writesFile)
     {

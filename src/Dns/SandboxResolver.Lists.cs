@@ -108,7 +108,7 @@ internal sealed partial class SandboxResolver
         return await AskObserverAsync(name, countsRefusal).ConfigureAwait(false);
     }
 
-    /// <summary>Whether a resolver library has appended a search domain to a name that it also asks for alone.</summary>
+    /// <summary>Whether a resolver library has appended a search domain to a name that it also asks alone.</summary>
     private bool IsSearchAttempt(string name) => ReadSearchDomains()
         .Where(domain => name.EndsWith($".{domain}", StringComparison.Ordinal))
         .Select(domain => name[..^(domain.Length + 1)])
@@ -122,7 +122,7 @@ internal sealed partial class SandboxResolver
             .WaitAsync(settings.ForwardTimeout, stopping)
             .ConfigureAwait(false);
 
-    /// <summary>Docker's resolver would forward other types. The guard cannot read a TCP stream, so UDP is used.</summary>
+    /// <summary>Docker's resolver would forward other types. The guard cannot read TCP, so UDP is used.</summary>
     private async Task<byte[]?> AskForNeighbourAsync(byte[] message, DnsQuestion question)
     {
         bool isReverse = ReverseName.Read(question.Name.Span) is not null;

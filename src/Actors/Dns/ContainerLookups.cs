@@ -7,7 +7,8 @@ namespace MeshNet.Actors.Dns;
 internal static class ContainerLookups
 {
     /// <returns>Null if the container looks names up like one without a list.</returns>
-    public static LookupRules? RulesOf(LocalContainer container, LocalContainers all, ExitResolvers exits, bool isDryRun)
+    public static LookupRules? RulesOf(
+        LocalContainer container, LocalContainers all, ExitResolvers exits, bool isDryRun)
     {
         if (!container.MayHaveList)
         {

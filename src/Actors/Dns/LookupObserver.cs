@@ -45,6 +45,6 @@ public abstract record LookupEvent(EndpointId Endpoint);
 public sealed record NameAsked(EndpointId Endpoint, string Name, bool CountsRefusal, TaskCompletionSource<bool> IsAlias)
     : LookupEvent(Endpoint);
 
-/// <param name="Opened">The reply waits for this, so that the first connection passes. Null if it opens nothing.</param>
+/// <param name="Opened">The reply waits for it, so the first connection passes. Null if it opens nothing.</param>
 public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, TaskCompletionSource? Opened)
     : LookupEvent(Endpoint);

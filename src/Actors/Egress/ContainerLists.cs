@@ -27,7 +27,9 @@ public static class ContainerLists
                 { IsEgressInherited: true } => $"what applies of its image's label {EgressList.Label}",
                 _ => $"its label {EgressList.Label}",
             },
-            container.Labels is null ? null : [.. throughExit ?? [], .. list.Rules.SelectMany(exits.RoutesOf), .. local],
+            container.Labels is null
+                ? null
+                : [.. throughExit ?? [], .. list.Rules.SelectMany(exits.RoutesOf), .. local],
             container.Links?.Links ?? [])
         {
             Id = container.Id,

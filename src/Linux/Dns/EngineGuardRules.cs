@@ -14,7 +14,7 @@ internal static class EngineGuardRules
 
     private const int BytesPerMatch = 8;
 
-    /// <param name="awaitsDaemon">There is no other server to go on to, so a client should retry during a restart.</param>
+    /// <param name="awaitsDaemon">There is no other server, so a client should retry during a restart.</param>
     public static string Chains(IPAddress resolver, IEnumerable<string> names, bool awaitsDaemon) => $$"""
         chain engine_names {
             {{string.Concat(names.Select(name => $"{Match(name)} accept\n"))}}

@@ -38,12 +38,13 @@ public sealed record LookupRules(EgressList List)
     /// <summary>An entry without ports, or with a range, is not meant to open lookups.</summary>
     public static bool IsDnsServer(EgressRule rule) => rule.Ports is { First: Port, Last: Port };
 
-    /// <returns>The exit hosts, joined by '+', if all of the list's internet traffic leaves from one; else null.</returns>
+    /// <returns>The exit hosts, joined by '+', if all internet traffic leaves from one; else null.</returns>
     public static string? FindExits(EgressList list)
     {
         // An entry with "internet" takes precedence over a name.
         bool hidesNames = list.Rules.Any(rule => rule is { Name: null, Subnet: null, Ports: null });
-        EgressRule[] outward = [.. list.Rules.Where(rule => ReachesInternet(rule) && !(hidesNames && rule.Name != null))];
+        EgressRule[] outward =
+            [.. list.Rules.Where(rule => ReachesInternet(rule) && !(hidesNames && rule.Name != null))];
         bool isAllThroughExits = outward.Length > 0 && outward.All(rule => rule.Exits.Length > 0);
         return isAllThroughExits && AllowsAnyName(list) ? outward[^1].Exits : null;
     }

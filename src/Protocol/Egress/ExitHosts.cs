@@ -11,7 +11,7 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
     /// <summary>The host attribute that has the destinations which a host serves.</summary>
     public const string Offer = "exit-for";
 
-    /// <summary>The DNS servers that are tried at one exit. Resolver libraries read no more than three in all.</summary>
+    /// <summary>The DNS servers that are tried at one exit. Resolver libraries read at most three in all.</summary>
     public const int ResolversMax = 2;
 
     /// <summary>Docker's choice for a container that can use none of its host's DNS servers.</summary>
@@ -88,7 +88,9 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
     }
 
     private static bool IsOneDnsServer(EgressRule rule) =>
-        LookupRules.IsDnsServer(rule) && rule.Subnet is { PrefixLength: 32 } subnet && s_ipv4.Covers(subnet.BaseAddress, []);
+        LookupRules.IsDnsServer(rule)
+        && rule.Subnet is { PrefixLength: 32 } subnet
+        && s_ipv4.Covers(subnet.BaseAddress, []);
 
     /// <summary>An exit host offers its own servers. An edge has none, so it carries queries to public ones.</summary>
     private static IEnumerable<IPAddress> ResolversAt(Candidate exit, EgressSite site)

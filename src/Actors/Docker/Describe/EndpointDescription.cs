@@ -21,17 +21,8 @@ public static class EndpointDescription
     {
         // The container is already running, so omit oversized names rather than reject the whole description.
         string name = TextLimits.Fitting([container.Name]).FirstOrDefault("");
-        if (container.IsIpv6Off)
-        {
-            labels = labels.With(ContainerLabels.Ipv6Off, "true");
-        }
-
         LabelRequest? label = LabelRequest.Read(EngineNames.NoneMode, container.Labels);
-        if (PublishedBy(container.Ports.Concat(label?.Ports ?? [])) is { Length: > 0 } published)
-        {
-            labels = labels.With(ContainerLabels.Published, published);
-        }
-
+        labels = WithSettings(labels, container, label);
         string[] services = container.Labels.Services();
         foreach (EngineEndpoint endpoint in container.Endpoints)
         {
@@ -98,6 +89,18 @@ public static class EndpointDescription
             .Where(alias => alias.Length > 0 && !NameComparer.AreOne(alias, containerName))
             .Distinct(NameComparer.Instance),
     ];
+
+    private static ContainerLabels WithSettings(
+        ContainerLabels labels, EngineContainerDetails container, LabelRequest? request)
+    {
+        if (container.IsIpv6Off)
+        {
+            labels = labels.With(ContainerLabels.Ipv6Off, "true");
+        }
+
+        string published = PublishedBy(container.Ports.Concat(request?.Ports ?? []));
+        return published.Length > 0 ? labels.With(ContainerLabels.Published, published) : labels;
+    }
 
     /// <summary>Several sysctls make Docker leave the address out, so its own report decides.</summary>
     private static bool LacksIpv6(EngineEndpoint endpoint, NetworkRecord? network) =>
