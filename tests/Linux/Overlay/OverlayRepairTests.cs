@@ -151,6 +151,9 @@ public sealed class OverlayRepairTests
                 "10.7.0.0/16 tos 0x10 via 10.0.0.9 proto bird metric 7 mtu 1350 initcwnd 30",
                 "10.8.0.0/16 via 10.0.0.9 mtu 1200 initcwnd 30",
                 "10.9.0.0/16 via 198.51.100.9 onlink mtu 1350",
+                "224.0.0.0/5 proto static scope link mtu 1350",
+                "232.0.0.0/5 proto static scope link mtu 1350",
+                "255.255.255.254/31 proto static scope link mtu 1350",
             ],
             container.Execute("ip", "route", "show", "dev", "eth0").Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries))));
