@@ -11,6 +11,9 @@ internal static class RouteCodec
     {
         bool isIPv6 = route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6;
         byte scope = route.Gateway is null && !isIPv6 ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
+
+        // A deletion must name the route's protocol or none, and Docker gives its routes another than we do.
+        byte protocol = type == NetlinkConstants.RTM_DELROUTE ? default : RTPROT_STATIC;
         using (request.Message(type, flags))
         {
             request.Structure(new RouteHeader
@@ -18,7 +21,7 @@ internal static class RouteCodec
                 Family = RoutingFamily.Of(route.Destination.BaseAddress),
                 DestinationLength = (byte)route.Destination.PrefixLength,
                 Table = (byte)RT_TABLE_MAIN,
-                Protocol = route.IsOurs ? RTPROT_MESHNET : RTPROT_STATIC,
+                Protocol = route.IsOurs ? RTPROT_MESHNET : protocol,
                 Scope = route.IsLocal ? RT_SCOPE_HOST : scope,
                 Type = route.IsLocal ? RTN_LOCAL : RTN_UNICAST,
                 Flags = route.OnLink ? RTNH_F_ONLINK : 0,

@@ -72,20 +72,25 @@ public sealed class MulticastTests(DockerLab lab) : LabTest(lab)
     {
         await CreateNetworkEverywhere("demo", "-o", "multicast=true");
         string[] macvlan = ["-d", "macvlan", "-o", "parent=eth0", "--subnet", "192.168.78.0/24"];
-        _ = (await Node1.Docker(["network", "create", .. macvlan, "lan"])).Output;
+        _ = (await Node1.Docker(["network", "create", .. macvlan, "devices"])).Output;
         await Node1.RunIdle("player", "--network", "demo");
-        await Node1.RunIdle("device", "--network", "lan");
+        await Node1.RunIdle("device", "--network", "devices");
         _ = (await Node1.Docker("create", "--name", "hub", "--network", "demo", "lab", "sleep", "1000")).Output;
-        _ = (await Node1.Docker("network", "connect", "lan", "hub")).Output;
+        _ = (await Node1.Docker("network", "connect", "devices", "hub")).Output;
         _ = (await Node1.Docker("start", "hub")).Output;
         using Socket player = await Listen(Node1, "player");
         using Socket device = await Listen(Node1, "device");
 
         await Hears(device, "hub", s_group);
-        _ = (await Node1.Docker("network", "disconnect", "lan", "hub")).Output;
+        _ = (await Node1.Docker("network", "disconnect", "devices", "hub")).Output;
         await Hears(player, "hub", IPAddress.Broadcast);
-        _ = (await Node1.Docker("network", "connect", "lan", "hub")).Output;
+        _ = (await Node1.Docker("network", "connect", "devices", "hub")).Output;
         await Hears(device, "hub", s_group);
+
+        // The player's routes are those that Docker added at its start.
+        _ = (await Node1.Docker("network", "connect", "devices", "player")).Output;
+        await Hears(device, "player", s_group);
+        _ = (await Node1.Exec("sh", "-ec", "docker rm -f hub player device; docker network rm devices")).Output;
     }
 
     [Fact]
