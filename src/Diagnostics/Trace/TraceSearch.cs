@@ -57,12 +57,37 @@ public static class TraceSearch
             return null;
         }
 
+        pairs = AsResolved(view, pairs, to);
         TraceEnds[] all =
         [
             .. pairs.GroupBy(pair => pair.To.IsServing).MaxBy(same => same.Key)!
                 .Select(pair => new TracePair(pair.From.Network, pair.From.Endpoint, pair.To.Endpoint).Show(view)),
         ];
         return all.Length == 1 ? all[0] : all[0] with { Replicas = [.. all.Select(ends => ends.To)] };
+    }
+
+    /// <summary>DNS keeps a client with its own Compose project, and with one copy of the data (I20).</summary>
+    private static (Found From, Found To)[] AsResolved(MeshView view, (Found From, Found To)[] pairs, string to)
+    {
+        (NetworkView network, EndpointView client, _) = pairs[0].From;
+        string? project = ProjectOf(client);
+        bool isOwn = network.Uses.Any(use => use.Value.Services.Any(service => service.Project == project
+            && (service.Bridge.Length == 0 || use.Key == client.Owner)
+            && service.Names.Contains(to, NameComparer.Instance)));
+        (Found From, Found To)[] own = [.. pairs.Where(pair => !isOwn || ProjectOf(pair.To.Endpoint) == project)];
+        string suffix = $".{network.Record.Name}";
+        string name = to.EndsWith(suffix, StringComparison.OrdinalIgnoreCase) ? to[..^suffix.Length] : to;
+        NodeId? copy = DataCopies.HostFor(client.Owner, network, own.Select(pair => pair.To.Endpoint), name);
+        (Found From, Found To)[] resolved = [.. own.Where(pair => copy is null || pair.To.Endpoint.Owner == copy)];
+        string kept = copy is { } host
+            ? $"the copy of the data on {TracePair.NameOf(view, host)}"
+            : $"its own Compose project, {project}";
+        return resolved.Length > 0 ? resolved : throw ControlException.Conflict(
+            $"for {pairs[0].From.Name}, '{to}' leads only to {kept}, which does not run on network "
+            + $"{network.Record.Name}: start it, or trace one of {List(pairs.Select(pair => pair.To))}",
+            RefusalCode.Missing);
+
+        static string? ProjectOf(EndpointView endpoint) => endpoint.Record.Labels.Find(ContainerLabels.ComposeProject);
     }
 
     private static (Found From, Found To)[] Pairs(Found[] starts, Found[] ends) =>
