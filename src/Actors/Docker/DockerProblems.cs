@@ -24,7 +24,8 @@ public static class DockerProblems
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: "
-            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. If you have "
+            + "if an import is under way here, wait for it. "
+            + "To move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. If you have "
             + "undone that here, undo it on the other hosts too. Otherwise remove the local network with "
             + "'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
         Remedy.Inspect("meshnet import --from bridge {word}"))
