@@ -147,10 +147,16 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
         await Node2.RunIdle("big", "--network", "demo", "--label", $"traefik.fits={new string('x', 16_000)}", "--label", $"traefik.large={new string('y', 20_000)}");
 
         await Eventually.Prints(
-            "the label that fits is replicated",
+            "the route is switched off, because it could lack its authentication",
             () => Api(Node1, "inspect", "-f", "{{range $key, $value := .Config.Labels}}{{$key}}:{{len $value}} {{end}}", "big"),
-            labels => labels == "meshnet.host:12 traefik.fits:16000");
-        Assert.Contains("Docker API lacks traefik.large", await Node2.Status(), StringComparison.Ordinal);
+            labels => labels == "meshnet.host:12 traefik.enable:5");
+        Assert.Matches("Docker API lacks .*traefik", await Node2.Status());
+
+        await Node2.RunIdle("fits", "--network", "demo", "--label", $"traefik.fits={new string('x', 16_000)}");
+        await Eventually.Prints(
+            "a label that fits is replicated",
+            () => Api(Node1, "inspect", "-f", "{{len (index .Config.Labels \"traefik.fits\")}}", "fits"),
+            length => length == "16000");
     }
 
     private static Task<CommandResult> Api(LabHost host, params string[] arguments) => host.Exec(["docker", "-H", $"unix://{Directory}/docker.sock", .. arguments]);

@@ -85,7 +85,7 @@ public sealed class RemovalTests : IAsyncLifetime
         foreach (LabHost host in (LabHost[])[Node1, Node3])
         {
             (string status, _) =
-                await Eventually.Becomes("advice", host.Status, text => text.Contains("one machine"), Soon);
+                await Eventually.Becomes("advice", host.Status, text => text.Contains("If it was reset"), Soon);
             command = status.Split('\'').First(part => part.StartsWith("meshnet node rm", StringComparison.Ordinal));
             string doctor = (await host.MeshNet("doctor")).Stdout;
             Assert.Matches($"fix: .*{command}", doctor);
