@@ -139,7 +139,7 @@ internal sealed class Generator
         foreach (Port port in Topology.Ports)
         {
             int target = Chance(60) ? port.Number : container.HasSidecar ? Container.SidecarPort : Container.OwnPort;
-            if (Chance(18) && Model.Owners([.. _containers, container], container.Host, port).Length == 0)
+            if (Chance(18) && IsFree(container, port))
             {
                 container = container with { Published = [.. container.Published, new(port, target)] };
             }
@@ -159,6 +159,11 @@ internal sealed class Generator
 
         return container;
     }
+
+    /// <summary>Before an upgrade, the last release opens a home's ingress port on the rented host too.</summary>
+    private bool IsFree(Container container, Port port) => _containers.Append(container)
+        .SelectMany(one => one.Ingress.Concat(one.Host == container.Host ? one.Published : []))
+        .All(mapping => mapping.Port != port || !mapping.OpensOn(container.Host));
 
     private static bool AreReplicas(Container one, Container other) =>
         one.Alias is not null && one.Alias == other.Alias && one.Networks[0] == other.Networks[0];
