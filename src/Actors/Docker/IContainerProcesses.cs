@@ -35,6 +35,10 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The container's file cannot be read.</exception>
     StoredContainer? ReadConfig(string engineRoot, string containerId);
 
+    /// <summary>The networks of the container that is starting in a sandbox; none if any of them is unknown.</summary>
+    /// <exception cref="IOException">The engine's files cannot be read.</exception>
+    ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath);
+
     /// <summary>The ids of all containers, running or not.</summary>
     /// <exception cref="IOException">The engine's directory cannot be read.</exception>
     ImmutableArray<string> ListConfigs(string engineRoot);

@@ -5,6 +5,9 @@ namespace MeshNet.Actors.Docker;
 public sealed record StoredContainer(
     string Name, bool Running, string StartError, ValueArray<ConfiguredNetwork> Networks)
 {
+    /// <summary>One for each network; empty where the container has not run on it yet.</summary>
+    public ValueArray<string> NetworkIds { get; init; } = [];
+
     /// <summary>It has the label of an egress list, perhaps misspelt.</summary>
     public bool HasEgressLabel { get; init; }
 
@@ -30,6 +33,9 @@ public sealed record ConfiguredNetwork(string Name, ValueArray<string> Options)
     public IEnumerable<string> ValuesOf(string flag) =>
         Options.Select(option => option.Split('=', 2)).Where(parts => parts[0] == flag).Select(parts => parts[^1]);
 }
+
+/// <summary>What decides a network's share in a container's routes.</summary>
+public sealed record NetworkKind(string Id, string Driver, bool Internal);
 
 /// <summary>On the event stream: Docker has named the container that it is connecting to a mesh network.</summary>
 public sealed record ContainerConnecting(string Name);

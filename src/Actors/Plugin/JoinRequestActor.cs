@@ -11,7 +11,12 @@ namespace MeshNet.Actors.Plugin;
 /// creates it only after the reply.
 /// </summary>
 internal sealed class JoinRequestActor(
-    MeshActors mesh, IEngine engine, PluginOptions options, JoinSandbox join, IActorRef caller)
+    MeshActors mesh,
+    IEngine engine,
+    IContainerProcesses processes,
+    PluginOptions options,
+    JoinSandbox join,
+    IActorRef caller)
     : RequestActor(options.Timeout)
 {
     private const string LookUpTimer = "look-up";
@@ -34,7 +39,7 @@ internal sealed class JoinRequestActor(
                 _log.Warning("endpoint {0}: its container is not known yet: {1}", join.Endpoint.ToShortString(), found.Failure);
             }
 
-            _container = found;
+            _container = found.Id.Length > 0 ? found : found with { Networks = ReadNetworks() };
             if (found.Unpublished is { } network)
             {
                 string what = $"-p (ports) of container {found.Name}, because it is internal: "
@@ -50,6 +55,20 @@ internal sealed class JoinRequestActor(
     {
         caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         Finish();
+    }
+
+    /// <summary>After a boot, Docker starts containers before its API answers.</summary>
+    private StartingNetworks? ReadNetworks()
+    {
+        try
+        {
+            return processes.ReadStartingNetworks(join.SandboxPath) is [_, ..] all ? new(all) : null;
+        }
+        catch (IOException failure)
+        {
+            _log.Warning("endpoint {0}: multicast will work late: {1}", join.Endpoint.ToShortString(), failure.Message);
+            return null;
+        }
     }
 
     private void Join(Action<string> otherwise) => Ask<EndpointBound>(

@@ -176,7 +176,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             return;
         }
         IActorRef caller = Sender;
-        Context.ActorOf(PropsFactory.Create(() => new JoinRequestActor(mesh, _engine, _options, join, caller)));
+        Context.ActorOf(PropsFactory.Create(
+            () => new JoinRequestActor(mesh, _engine, _processes, _options, join, caller)));
     }
 
     private void Create(MeshActors mesh, RequestPool request)

@@ -6,7 +6,7 @@ namespace MeshNet.Actors.Plugin;
 /// All networks of a container that Docker is starting. A program joins a multicast group on the interface that its
 /// route has at that moment, so the route must be there before the program runs.
 /// </summary>
-internal sealed class StartingNetworks(ImmutableArray<EngineNetwork> all)
+internal sealed class StartingNetworks(ImmutableArray<NetworkKind> all)
 {
     /// <returns>Null if the container is unknown or runs already.</returns>
     public static async Task<StartingNetworks?> FindAsync(
@@ -19,13 +19,17 @@ internal sealed class StartingNetworks(ImmutableArray<EngineNetwork> all)
 
         ImmutableArray<EngineNetwork> known =
             container.References.Length == 1 ? [joined] : await engine.ListNetworksAsync(CancellationToken.None);
-        return new([.. known.Where(network => container.References.Any(one => Names(one, network)))]);
+        IEnumerable<NetworkKind> own =
+            from network in known
+            where container.References.Any(one => Names(one, network))
+            select new NetworkKind(network.Id, network.Driver, network.Internal);
+        return new([.. own]);
     }
 
     /// <summary>At most one network of a container gets routes: Docker would not start it with two.</summary>
     public ValueArray<IPNetwork> MulticastOn(NetworkId joined, MeshView view)
     {
-        ILookup<bool, EngineNetwork> byIsMesh = all.ToLookup(network => network.Driver == EngineNames.Driver);
+        ILookup<bool, NetworkKind> byIsMesh = all.ToLookup(network => network.Driver == EngineNames.Driver);
         NetworkRecord?[] records = [.. byIsMesh[true].Select(network => RecordOf(network, view))];
         if (records.Contains(null))
         {
@@ -41,10 +45,10 @@ internal sealed class StartingNetworks(ImmutableArray<EngineNetwork> all)
     private static bool Names(EngineReference reference, EngineNetwork network) =>
         reference.NetworkName == network.Name || reference.NetworkId == network.Id;
 
-    private static NetworkRecord? RecordOf(EngineNetwork network, MeshView view) =>
+    private static NetworkRecord? RecordOf(NetworkKind network, MeshView view) =>
         view.Bindings.TryGetValue(network.Id, out NetworkId id) ? view.Networks.GetValueOrDefault(id)?.Record : null;
 
-    private static ForeignGateway GatewayOf(EngineNetwork network) => network switch
+    private static ForeignGateway GatewayOf(NetworkKind network) => network switch
     {
         { Internal: true } => ForeignGateway.None,
         { Driver: "macvlan" or "ipvlan" } => ForeignGateway.Lan,

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Policy;
@@ -9,7 +10,7 @@ namespace MeshNet.Docker.Engine;
 /// Reads a container's config.v2.json. During a start, nothing else has its aliases: the container list leaves them
 /// out, and an inspection waits until the start is over.
 /// </summary>
-internal static class ContainerConfigFile
+internal static partial class ContainerConfigFile
 {
     public static string PathOf(string engineRoot, string containerId) =>
         $"{engineRoot}/containers/{containerId}/config.v2.json";
@@ -49,22 +50,23 @@ internal static class ContainerConfigFile
     {
         try
         {
-            using JsonDocument document = JsonDocument.Parse(json);
-            JsonElement root = document.RootElement;
-            JsonElement state = root.GetProperty("State");
-            JsonProperty[] labels = Members(Field(root, "Config"), "Labels");
+            Container stored = JsonSerializer.Deserialize(json, ConfigJson.Default.Container)
+                ?? throw new JsonException("it is null");
+            IEnumerable<string> labels = stored.Config?.Labels?.Keys.AsEnumerable() ?? [];
+            Dictionary<string, Endpoint?> networks = stored.NetworkSettings?.Networks ?? [];
             return new(
-                Text(root, "Name").TrimStart('/'),
-                state.GetProperty("Running").GetBoolean() && !state.GetProperty("Restarting").GetBoolean(),
-                Text(state, "Error"),
-                [.. Members(Field(root, "NetworkSettings"), "Networks").Select(ToNetwork)])
+                $"{stored.Name}".TrimStart('/'),
+                stored.State is { Running: true, Restarting: false },
+                stored.State.Error ?? "",
+                [.. networks.Select(network => ToNetwork(network.Key, network.Value))])
             {
-                HasEgressLabel = labels.Any(label => LabelSpelling.Means(label.Name, EgressList.Label)),
-                HasAllowLabel = labels.Any(label => LabelSpelling.Means(label.Name, AllowLabel.Name)),
-                IsStoppedByUser = Field(root, "HasBeenManuallyStopped")?.GetBoolean() == true,
+                NetworkIds = [.. networks.Values.Select(network => network?.NetworkID ?? "")],
+                HasEgressLabel = labels.Any(label => LabelSpelling.Means(label, EgressList.Label)),
+                HasAllowLabel = labels.Any(label => LabelSpelling.Means(label, AllowLabel.Name)),
+                IsStoppedByUser = stored.HasBeenManuallyStopped,
             };
         }
-        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or KeyNotFoundException)
+        catch (JsonException wrong)
         {
             throw new IOException($"config.v2.json has an unknown format: {wrong.Message}", wrong);
         }
@@ -86,39 +88,50 @@ internal static class ContainerConfigFile
         MacAddress = network.MacAddress,
     };
 
-    private static ConfiguredNetwork ToNetwork(JsonProperty network)
+    private static ConfiguredNetwork ToNetwork(string name, Endpoint? settings)
     {
-        JsonElement settings = network.Value;
-        JsonElement? ipam = Field(settings, "IPAMConfig");
-        string priority = Text(settings, "GwPriority");
         ValueArray<string> options =
         [
-            .. Flags("--alias", Texts(settings, "Aliases")),
-            .. Flags("--link", Texts(settings, "Links")),
-            .. Flags("--ip", Text(ipam, "IPv4Address")),
-            .. Flags("--ip6", Text(ipam, "IPv6Address")),
-            .. Flags("--link-local-ip", Texts(ipam, "LinkLocalIPs")),
-            .. Flags("--driver-opt", Members(settings, "DriverOpts").Select(one => $"{one.Name}={one.Value}")),
-            .. Flags("--gw-priority", priority == "0" ? "" : priority),
+            .. Flags("--alias", settings?.Aliases),
+            .. Flags("--link", settings?.Links),
+            .. Flags("--ip", settings?.IPAMConfig?.IPv4Address),
+            .. Flags("--ip6", settings?.IPAMConfig?.IPv6Address),
+            .. Flags("--link-local-ip", settings?.IPAMConfig?.LinkLocalIPs),
+            .. Flags("--driver-opt", settings?.DriverOpts?.Select(one => $"{one.Key}={one.Value}")),
+            .. Flags("--gw-priority", settings is { GwPriority: not 0 } ? $"{settings.GwPriority}" : ""),
         ];
-        return new(network.Name, options) { MacAddress = Text(settings, "DesiredMacAddress") };
+        return new(name, options) { MacAddress = settings?.DesiredMacAddress ?? "" };
     }
 
-    private static IEnumerable<string> Flags(string flag, params IEnumerable<string> values) =>
-        values.Where(value => value.Length > 0).Select(value => $"{flag}={value}");
+    private static IEnumerable<string> Flags(string flag, params IEnumerable<string?>? values) =>
+        values?.Where(value => !string.IsNullOrEmpty(value)).Select(value => $"{flag}={value}") ?? [];
 
-    /// <summary>Go leaves an empty field out, or writes it as null.</summary>
-    private static JsonElement? Field(JsonElement? parent, string name) =>
-        parent is { } known && known.TryGetProperty(name, out JsonElement value)
-            && value.ValueKind != JsonValueKind.Null
-            ? value
-            : null;
+    // Go leaves an empty field out, or writes it as null.
+    private sealed record Container(
+        [property: JsonRequired] Status State,
+        string? Name,
+        Labelled? Config,
+        Connected? NetworkSettings,
+        bool HasBeenManuallyStopped);
 
-    private static string Text(JsonElement? parent, string name) => $"{Field(parent, name)}";
+    private sealed record Status(bool Running, bool Restarting, string? Error);
 
-    private static IEnumerable<string> Texts(JsonElement? parent, string name) =>
-        Field(parent, name)?.EnumerateArray().Select(item => $"{item}") ?? [];
+    private sealed record Labelled(Dictionary<string, string?>? Labels);
 
-    private static JsonProperty[] Members(JsonElement? parent, string name) =>
-        Field(parent, name)?.EnumerateObject().ToArray() ?? [];
+    private sealed record Connected(Dictionary<string, Endpoint?>? Networks);
+
+    private sealed record Endpoint(
+        string? NetworkID,
+        string?[]? Aliases,
+        string?[]? Links,
+        Addresses? IPAMConfig,
+        Dictionary<string, string?>? DriverOpts,
+        long GwPriority,
+        string? DesiredMacAddress);
+
+    private sealed record Addresses(string? IPv4Address, string? IPv6Address, string?[]? LinkLocalIPs);
+
+    [JsonSourceGenerationOptions(RespectNullableAnnotations = true)]
+    [JsonSerializable(typeof(Container))]
+    private sealed partial class ConfigJson : JsonSerializerContext;
 }

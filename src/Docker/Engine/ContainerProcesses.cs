@@ -40,6 +40,19 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
         ContainerConfigFile.Read(ContainerConfigFile.PathOf(engineRoot, containerId));
 
+    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath)
+    {
+        string root = DockerdConfiguration.FindRoot();
+        NetworkStoreFile store = NetworkStoreFile.Read(root);
+        if (store.FindContainerId(sandboxPath) is not { } id || ReadConfig(root, id) is not { Running: false } stored)
+        {
+            return [];
+        }
+
+        ImmutableArray<NetworkKind> found = [.. stored.NetworkIds.Select(store.FindNetwork).OfType<NetworkKind>()];
+        return found.Length == stored.Networks.Length ? found : [];
+    }
+
     public ImmutableArray<string> ListConfigs(string engineRoot) => ContainerConfigFile.ListIds(engineRoot);
 
     public void AddHost(string engineRoot, string containerId, HostsEntry entry)

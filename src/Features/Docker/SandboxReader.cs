@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.Egress;
@@ -13,10 +12,8 @@ using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Docker;
 
-internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
+internal sealed class SandboxReader(GatewayHost host) : ISandboxReader
 {
-    private const string UsualEngineRoot = "/var/lib/docker";
-
     public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints)
     {
         using NetworkNamespace? sandbox = Open(sandboxPath);
@@ -25,26 +22,12 @@ internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
         return own is null ? links : links! with { Path = sandboxPath };
     }
 
-    public string FindEngineRoot() =>
-        DockerdConfiguration.Find()?.List("data-root").FirstOrDefault()?.Trim('"') ?? UsualEngineRoot;
+    public string FindEngineRoot() => DockerdConfiguration.FindRoot();
 
     public IEnumerable<int> ListLinks() => EgressLinks.List(host.Netlink);
 
-    public string? FindContainerId(string sandboxPath)
-    {
-        using NetworkNamespace? sandbox = Open(sandboxPath);
-        if (sandbox is null)
-        {
-            return null;
-        }
-
-        // Once other containers share the namespace, only Docker knows whose it is.
-        IEnumerable<string> ids = Directory.GetDirectories("/proc")
-            .Where(process => Path.GetFileName(process).All(char.IsAsciiDigit))
-            .Select(process => ReadContainerId(process, $"net:[{sandbox.Inode}]"))
-            .OfType<string>();
-        return ids.Distinct().ToArray() is [string only] ? only : null;
-    }
+    public string? FindContainerId(string sandboxPath) =>
+        NetworkStoreFile.Read(FindEngineRoot()).FindContainerId(sandboxPath);
 
     public IDisposable WatchLinks(Action changed)
     {
@@ -89,28 +72,6 @@ internal sealed partial class SandboxReader(GatewayHost host) : ISandboxReader
             changed();
         }
     }
-
-    /// <summary>Where the engine itself runs in a container, a cgroup's path has that one's id first.</summary>
-    private static string? ReadContainerId(string process, string network)
-    {
-        try
-        {
-            return new FileInfo($"{process}/ns/net").LinkTarget == network
-                ? IdsInCgroups(process).Except(IdsInCgroups("/proc/self")).FirstOrDefault()
-                : null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // The process has ended, or is none of the engine's.
-            return null;
-        }
-    }
-
-    private static IEnumerable<string> IdsInCgroups(string process) =>
-        ContainerId().Matches(File.ReadAllText($"{process}/cgroup")).Select(match => match.Value);
-
-    [GeneratedRegex("[0-9a-f]{64}")]
-    private static partial Regex ContainerId();
 
     public static NetworkNamespace? Open(string path) =>
         TryOpen(path) ?? EngineMounts.OfThisHost.Translate(path).Select(TryOpen).FirstOrDefault(one => one is not null);

@@ -14,6 +14,10 @@ public static class LinuxFile
     /// <exception cref="SystemCallException">It cannot be opened.</exception>
     public static SafeFileHandle Open(string path) => Open(path, O_RDWR | O_CREAT);
 
+    /// <summary>Opens a file on which another program holds a lock, which .NET would refuse.</summary>
+    /// <exception cref="SystemCallException">It cannot be opened.</exception>
+    public static SafeFileHandle OpenToRead(string path) => Open(path, O_RDONLY);
+
     /// <summary>Takes the file's lock, flock(2), which lasts as long as any copy of the descriptor, or until it is released.</summary>
     /// <returns>False if the lock is already held.</returns>
     /// <exception cref="SystemCallException">The file system has no locks.</exception>

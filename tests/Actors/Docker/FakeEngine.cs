@@ -175,6 +175,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     /// <summary>What the engine has on its disk, by container.</summary>
     public Dictionary<string, StoredContainer> Configs { get; } = new(StringComparer.Ordinal);
 
+    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
+
     public ImmutableArray<string> ListConfigs(string engineRoot) => [.. Configs.Keys];
 
     public StoredContainer? ReadConfig(string engineRoot, string containerId) => Configs.GetValueOrDefault(containerId);

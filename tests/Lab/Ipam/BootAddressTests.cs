@@ -10,7 +10,8 @@ public sealed class BootAddressTests(DockerLab lab) : LabTest(lab)
     {
         await CreateNetworkEverywhere("demo", "--subnet", "10.73.0.0/24");
         await CreateNetworkEverywhere("own", "--subnet", "10.74.0.0/24");
-        await Node2.RunIdle("alone", ["--network", "own", .. Always]);
+        string[] idle = ["lab", "sh", "-c", "ip route get 239.1.2.3 | head -1; exec sleep 1000"];
+        _ = (await Node2.Docker(["run", "-d", "--name", "alone", "--network", "own", .. Always, .. idle])).Output;
         for (int number = 1; number <= 3; number++)
         {
             await Node2.RunIdle($"loose{number}", ["--network", "demo", .. Always]);
@@ -28,6 +29,11 @@ public sealed class BootAddressTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(before.Values.Order(), after.Values.Order());
         Assert.All(before.Where(one => Node2.NamesContainers || !one.Key.StartsWith("loose", StringComparison.Ordinal)),
             one => Assert.Equal(one.Value, after[one.Key]));
+
+        // A program joins a multicast group on the interface that the route has at its start.
+        string routes = await Eventually.Prints(
+            "it has started twice", () => Node2.Docker("logs", "alone"), log => log.Split('\n').Length == 2);
+        Assert.All(routes.Split('\n'), route => Assert.Contains("dev eth0", route, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class ContainerConfigFileFuzzTests
     private static ReadOnlySpan<byte> Sample => """
         {"State":{"Running":true,"Restarting":true,"Error":"no"},"Name":"/db","NetworkSettings":{"Networks":{
         "yard":{"IPAMConfig":{"IPv4Address":"10.5.0.9"},"Links":["a:b"],"Aliases":["sql"],"DriverOpts":{"k":"v=1"},
-        "GwPriority":5,"MacAddress":"02:00:00:00:00:01","DesiredMacAddress":"02:00:00:00:00:02"},
+        "NetworkID":"7a","GwPriority":5,"MacAddress":"02:00:00:00:00:01","DesiredMacAddress":"02:00:00:00:00:02"},
         "front":{"IPAMConfig":null,"Links":null,"Aliases":null,"DriverOpts":null,"GwPriority":0}}},
         "HasBeenManuallyStopped":true}
         """u8;
@@ -20,7 +20,11 @@ public sealed class ContainerConfigFileFuzzTests
         ValueArray<string> flags =
             ["--alias=sql", "--link=a:b", "--ip=10.5.0.9", "--driver-opt=k=v=1", "--gw-priority=5"];
         ConfiguredNetwork yard = new("yard", flags) { MacAddress = "02:00:00:00:00:02" };
-        StoredContainer db = new("db", Running: false, "no", [yard, new("front", [])]) { IsStoppedByUser = true };
+        StoredContainer db = new("db", Running: false, "no", [yard, new("front", [])])
+        {
+            IsStoppedByUser = true,
+            NetworkIds = ["7a", ""],
+        };
         Assert.Equal(db, ContainerConfigFile.Parse([.. Sample]));
         Assert.Equal("v=1", ContainerConfigFile.ToSettings(yard).DriverOpts["k"]);
     }

@@ -58,6 +58,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.GetValueOrDefault(containerId)?.HasLostNetwork = false);
 
+    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
+
     public ImmutableArray<string> ListConfigs(string engineRoot) => [.. engine.Containers.Keys];
 
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>

@@ -149,7 +149,7 @@ public interface ISandboxReader : IBlockingAdapter
     /// <summary>The indexes of all links that <see cref="FindLinks"/> can return for some container.</summary>
     IEnumerable<int> ListLinks();
 
-    /// <returns>The id of the container whose process is in the namespace; null if there is none.</returns>
+    /// <returns>The id of the container for which Docker made the namespace; null if that is not known.</returns>
     string? FindContainerId(string sandboxPath);
 
     /// <summary>The engine's data root, which is needed before its API answers.</summary>
