@@ -9,8 +9,11 @@ namespace MeshNet.Actors.GatewayBridge;
 public interface IContainerRouter : IBlockingAdapter
 {
     /// <param name="gateways">Those to which packets are routed by their source address.</param>
+    /// <param name="former">The last result for this process.</param>
+    /// <returns>The addresses that the container has had on a gateway bridge.</returns>
     /// <exception cref="IOException">The container has exited, or the kernel refused.</exception>
-    void Route(int processId, ImmutableArray<NetworkRecord> networks, ImmutableArray<IPAddress> gateways);
+    ImmutableArray<IPAddress> Route(
+        LocalContainer local, ImmutableArray<IPAddress> gateways, ImmutableArray<IPAddress> former);
 }
 
 /// <summary>
@@ -28,6 +31,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly SortedDictionary<string, Attachments> _attached = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Problem> _failures = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int? ProcessId, ImmutableArray<IPAddress> All)> _addresses = [];
     private LocalContainers _local = LocalContainers.None;
     private InspectedContainers _inspected = InspectedContainers.None;
 
@@ -82,6 +86,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
         {
             _attached.Remove(id);
             _failures.Remove(id);
+            _addresses.Remove(id);
             Queue.Remove(id);
         }
 
@@ -100,7 +105,9 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
     {
         try
         {
-            _router.Route(container.ProcessId!.Value, container.Networks, GatewaysOf(container));
+            (int? process, ImmutableArray<IPAddress> known) = _addresses.GetValueOrDefault(container.Id);
+            ImmutableArray<IPAddress> former = process == container.ProcessId ? known : [];
+            _addresses[container.Id] = (container.ProcessId, _router.Route(container, GatewaysOf(container), former));
             _failures.Remove(container.Id);
             Queue.Succeeded(container.Id);
         }

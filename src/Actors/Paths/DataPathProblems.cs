@@ -38,8 +38,8 @@ public static class DataPathProblems
         "spoofed-frames-dropped",
         Severity.Warning,
         "the anti-spoofing filter drops frames of container {container} on network {network}: it sends from a MAC or address that is not its own, or acts as a router or DHCP "
-            + "server. If that is intended, give it and its peers a network with -o spoofing=allow. If "
-            + "'docker network connect' has moved its default route, its older connections must be opened again",
+            + "server. If that is intended, give it and its peers a network with -o spoofing=allow. "
+            + "A few drops are harmless just after 'docker network connect'",
         Remedy.Inspect("docker inspect {container}"))
     {
         MessageHasAdvice = true,

@@ -1,25 +1,37 @@
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.RtNetlink;
+using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.GatewayBridge;
 
 internal sealed class ContainerRouter(GatewayHost host) : IContainerRouter
 {
-    public void Route(int processId, ImmutableArray<NetworkRecord> networks, ImmutableArray<IPAddress> gateways)
+    public ImmutableArray<IPAddress> Route(
+        LocalContainer local, ImmutableArray<IPAddress> gateways, ImmutableArray<IPAddress> former)
     {
-        using ContainerSide container = ContainerSide.Open(processId);
+        using ContainerSide container = ContainerSide.Open(local.ProcessId!.Value);
         using RoutingNetlink outside = RoutingNetlink.Open(host.Namespace);
-        ForeignGateway gateway = EgressLinks.Read(outside, container.Namespace) switch
+        SandboxLinks links = EgressLinks.Read(outside, container.Namespace);
+        ForeignGateway gateway = links switch
         {
             { HasUnfilterableGateway: true } => ForeignGateway.Lan,
             { HasForeignGateway: true } => ForeignGateway.Bridge,
             _ => ForeignGateway.None,
         };
-        ContainerMulticast.Ensure(container.Netlink, networks, gateway);
+        ContainerMulticast.Ensure(container.Netlink, local.Networks, gateway);
         SourceRoutes.Ensure(container.Netlink, gateways);
+        if (links.GatewayAddresses.IsEmpty && !former.IsEmpty)
+        {
+            FormerAddresses.Keep(host, container, local.Endpoints, former);
+        }
+
+        return [.. former.Union(links.GatewayAddresses.Where(IsIpv4))];
+
+        static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
     }
 }

@@ -40,6 +40,11 @@ public sealed class ConntrackOperations : IDisposable
             || (ports.HasFlag(FlowPorts.Source) && isWanted(asked.Protocol, asked.SourcePort)));
     }
 
+    /// <summary>The IPv4 flows that these addresses have opened.</summary>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public IReadOnlyList<ConntrackEntry> ListFrom(ImmutableArray<IPAddress> sources) =>
+        Dump(AddressFamily.InterNetwork, (asked, _) => sources.Contains(new(asked.Source)));
+
     /// <summary>Removes the flows of every protocol that these addresses have opened or answer.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
     public void DeleteOf(IReadOnlySet<IPAddress> addresses) => Delete(Dump(
@@ -68,24 +73,12 @@ public sealed class ConntrackOperations : IDisposable
     {
         IPAddress from = local.Address.IsIPv4MappedToIPv6 ? local.Address.MapToIPv4() : local.Address;
         IPAddress to = client.Address.IsIPv4MappedToIPv6 ? client.Address.MapToIPv4() : client.Address;
-        bool isIpv4 = from.AddressFamily == AddressFamily.InterNetwork;
         NetlinkWriter request = new();
         using (request.Message(IPCTNL_MSG_CT_GET, 0))
         {
             request.Structure(new NetfilterHeader { Family = RoutingFamily.Of(from) });
-            using NetlinkWriter.LengthScope reply = request.Nested(CTA_TUPLE_REPLY);
-            using (request.Nested(CTA_TUPLE_IP))
-            {
-                request.Attribute(isIpv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, from);
-                request.Attribute(isIpv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST, to);
-            }
-
-            using (request.Nested(CTA_TUPLE_PROTO))
-            {
-                request.Attribute(CTA_PROTO_NUM, (byte)protocol);
-                request.AttributeBigEndian(CTA_PROTO_SRC_PORT, (ushort)local.Port);
-                request.AttributeBigEndian(CTA_PROTO_DST_PORT, (ushort)client.Port);
-            }
+            ConntrackWriter.Tuple(
+                request, CTA_TUPLE_REPLY, (byte)protocol, new(from, local.Port), new(to, client.Port));
         }
 
         try
@@ -114,24 +107,33 @@ public sealed class ConntrackOperations : IDisposable
     {
         ArgumentNullException.ThrowIfNull(entries);
         ConntrackEntry[] wanted = [.. entries];
-        List<BatchFailure<ConntrackEntry>> failures = _socket.ExecuteBatch(wanted, Write, entry => $"delete the conntrack entry {entry}");
+        List<BatchFailure<ConntrackEntry>> failures =
+            _socket.ExecuteBatch(wanted, ConntrackWriter.Delete, entry => $"delete the conntrack entry {entry}");
         return failures.FirstOrDefault(failure => failure.Error.Errno != LibC.ENOENT) is { } failure
             ? throw failure.Error
             : wanted.Length - failures.Count;
     }
 
-    private static void Write(NetlinkWriter request, ConntrackEntry entry)
+    /// <summary>Puts an IPv4 flow of TCP or UDP in another's place, in one system call.</summary>
+    /// <param name="former">Null to add the flow.</param>
+    /// <exception cref="NetlinkException">The kernel refused.</exception>
+    public void Replace(ConntrackEntry? former, ConntrackEntry flow)
     {
-        using (request.Message(IPCTNL_MSG_CT_DELETE, 0))
+        ConntrackEntry[] steps = former is null ? [flow] : [former, flow];
+        List<BatchFailure<ConntrackEntry>> failures =
+            _socket.ExecuteBatch(steps, Write, entry => $"replace the conntrack entry {entry}");
+
+        // The former flow may have ended, and a newer one with the same addresses and ports stays.
+        if (failures.Find(one => one.Error.Errno != LibC.ENOENT && one.Error.Errno != LibC.EEXIST) is { } failure)
         {
-            request.Structure(new NetfilterHeader { Family = RoutingFamily.Of(entry.Destination) });
-            request.Attribute((ushort)(CTA_TUPLE_ORIG | NetlinkConstants.NLA_F_NESTED), entry.Tuple.AsSpan());
-            // The id restricts the deletion to the listed entry, sparing a newer one with the same tuple.
-            request.Attribute(CTA_ID, entry.Id.AsSpan());
-            if (!entry.Zone.IsEmpty)
-            {
-                request.Attribute(CTA_ZONE, entry.Zone.AsSpan());
-            }
+            throw failure.Error;
+        }
+
+        void Write(NetlinkWriter request, ConntrackEntry entry)
+        {
+            Action<NetlinkWriter, ConntrackEntry> write =
+                ReferenceEquals(entry, flow) ? ConntrackWriter.Add : ConntrackWriter.Delete;
+            write(request, entry);
         }
     }
 
@@ -148,6 +150,9 @@ public sealed class ConntrackOperations : IDisposable
         ImmutableArray<byte> tuple = [];
         ImmutableArray<byte> id = [];
         ImmutableArray<byte> zone = [];
+        ImmutableArray<byte> timeout = [];
+        ImmutableArray<byte> mark = [];
+        bool isAnswered = false;
         foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
         {
             switch (attribute.Type)
@@ -155,6 +160,9 @@ public sealed class ConntrackOperations : IDisposable
                 case CTA_TUPLE_ORIG: tuple = [.. attribute.Data]; break;
                 case CTA_ID: id = [.. attribute.Data]; break;
                 case CTA_ZONE: zone = [.. attribute.Data]; break;
+                case CTA_TIMEOUT: timeout = [.. attribute.Data]; break;
+                case CTA_MARK: mark = [.. attribute.Data]; break;
+                case CTA_STATUS: isAnswered = attribute.Data is [.., byte low] && (low & IPS_SEEN_REPLY) != 0; break;
             }
         }
 
@@ -170,6 +178,10 @@ public sealed class ConntrackOperations : IDisposable
             TranslatedSource = new(reply.Destination),
             TranslatedSourcePort = reply.Port,
             Responder = new(reply.Source),
+            ResponderPort = reply.SourcePort,
+            IsAnswered = isAnswered,
+            Timeout = timeout,
+            Mark = mark,
         };
         return true;
     }
@@ -255,6 +267,15 @@ public sealed record ConntrackEntry(
 
     /// <summary>The source of replies, which differs from the destination after DNAT.</summary>
     public IPAddress Responder { get; init; } = Destination;
+
+    public ushort ResponderPort { get; init; }
+
+    /// <summary>A reply has passed, so firewalls take the flow for established.</summary>
+    public bool IsAnswered { get; init; }
+
+    internal ImmutableArray<byte> Timeout { get; init; } = [];
+
+    internal ImmutableArray<byte> Mark { get; init; } = [];
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"to {Destination}:{Port}, protocol {Protocol}");
 }

@@ -35,6 +35,11 @@ public static class GatewayObjects
         {
             RemoveRouting = (netlink, _) => SourceRoutes.Ensure(netlink, []),
         },
+        Table(
+            KernelPlace.Container,
+            FormerAddresses.Table,
+            "connections through an interface that Docker has removed, with a local route",
+            FormerAddresses.Body([Example.Address])),
         .. Chains(GatewayLinks.FullName, "the gateway bridge", OwnGatewayRules.Ipv6Table),
         .. Chains(EngineGatewayRules.Name, "hairpin NAT on docker_gwbridge", $"ip6 {EngineGatewayRules.Name}"),
         Table(KernelPlace.Host, OwnGatewayRules.Table, "the gateway bridge", OwnGatewayRules.Body(s_plan)).Required(),

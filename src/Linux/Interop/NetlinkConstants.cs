@@ -209,7 +209,13 @@ internal static class ConntrackConstants
 
     public const ushort CTA_TUPLE_ORIG = 1;
     public const ushort CTA_TUPLE_REPLY = 2;
+    public const ushort CTA_STATUS = 3;
+    public const ushort CTA_PROTOINFO = 4;
+    public const ushort CTA_NAT_SRC = 6;
+    public const ushort CTA_TIMEOUT = 7;
+    public const ushort CTA_MARK = 8;
     public const ushort CTA_ID = 12;
+    public const ushort CTA_NAT_DST = 13;
     public const ushort CTA_ZONE = 18;
 
     public const ushort CTA_TUPLE_IP = 1;
@@ -221,6 +227,20 @@ internal static class ConntrackConstants
     public const ushort CTA_PROTO_NUM = 1;
     public const ushort CTA_PROTO_SRC_PORT = 2;
     public const ushort CTA_PROTO_DST_PORT = 3;
+
+    public const ushort CTA_NAT_V4_MINIP = 1;
+    public const ushort CTA_NAT_PROTO = 3;
+    public const ushort CTA_PROTONAT_PORT_MIN = 1;
+    public const ushort CTA_PROTOINFO_TCP = 1;
+    public const ushort CTA_PROTOINFO_TCP_STATE = 1;
+    public const ushort CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
+    public const ushort CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
+
+    public const byte TCP_CONNTRACK_ESTABLISHED = 3;
+    public const byte IP_CT_TCP_FLAG_BE_LIBERAL = 8;
+    public const byte IPS_SEEN_REPLY = 2;
+    public const byte IPS_ASSURED = 4;
+    public const byte IPS_CONFIRMED = 8;
 }
 
 /// <summary>linux/rtnetlink.h (routes), linux/fib_rules.h and linux/if_addr.h.</summary>

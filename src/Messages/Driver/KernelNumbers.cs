@@ -88,6 +88,9 @@ public static class HookPriority
     /// <summary>An SNAT to the packet's own source prevents Docker's masquerade.</summary>
     public const string KeepSource = "99";
 
+    /// <summary>In a container, an address that Docker has taken away is translated to the present one.</summary>
+    public const string FormerSource = "101";
+
     /// <summary>The VXLAN port's guard sees the result of every masquerade.</summary>
     public const string AfterSourceNat = "300";
 

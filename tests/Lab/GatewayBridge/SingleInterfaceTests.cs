@@ -197,6 +197,37 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
         Assert.False((await Nat[Edge].In("mover", ping)).Ok);
     }
 
+    [Theory]
+    [InlineData("docker network create")]
+    [InlineData("docker network create -d meshnet --ipam-driver meshnet -o single-interface=true")]
+    public async Task Connections_survive_when_docker_removes_the_second_interface(string create)
+    {
+        string network = $"joined{create.Length}";
+        await Nat.CreateNetwork(Edge, $"two{network}");
+        await Shell(Edge, $"{create} {network}");
+        await Serve(Edge, "mover", "--network", $"two{network}");
+        Afterwards(() => Nat[Edge].Exec("sh", "-c", $"docker rm -f mover; docker network rm {network}"));
+        string inside = await Nat[Edge].NetworkNamespaceOf("mover");
+        using Socket listener = await NamespaceSocket.OpenTcp(Nat[Edge].NetworkNamespace);
+        listener.Bind(new IPEndPoint(IPAddress.Parse(Nat[Edge].Address), 0));
+        listener.Listen();
+        using Socket toHost = await NamespaceSocket.OpenTcp(inside);
+        await toHost.ConnectAsync(listener.LocalEndPoint!);
+        using Socket atHost = await listener.AcceptAsync();
+        using Socket toOutside = await NamespaceSocket.OpenTcp(inside);
+        await toOutside.ConnectAsync(IPAddress.Parse("203.0.113.10"), 80);
+
+        await Shell(Edge, $"docker network connect {network} mover");
+
+        Assert.DoesNotContain("eth1", await Shell(Edge, "docker exec mover ip route"), StringComparison.Ordinal);
+        await atHost.SendAsync("the server speaks first"u8.ToArray());
+        Assert.NotEqual(0, await toHost.ReceiveAsync(new byte[100]).WaitAsync(NatLab.Timeout));
+        await toOutside.SendAsync("GET /cgi-bin/address HTTP/1.0\r\n\r\n"u8.ToArray());
+        using StreamReader reply = new(new NetworkStream(toOutside));
+        string page = await reply.ReadToEndAsync().WaitAsync(NatLab.Timeout);
+        Assert.Contains(Nat[Edge].Address, page, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Drops_that_go_on_fail_the_check()
     {
