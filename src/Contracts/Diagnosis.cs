@@ -10,7 +10,7 @@ public sealed record Diagnosis(string Matter, string Seen, ImmutableArray<Findin
     [JsonPropertyName("IsWell")]
     public bool IsHealthy => Findings.All(finding => finding.IsHarmless);
 
-    /// <summary>A part of the subject could not be tested. Earlier versions omit it.</summary>
+    /// <summary>A part of the subject could not be tested.</summary>
     public bool IsIncomplete { get; init; }
 
     public static Diagnosis Of(string matter, string seen, params IEnumerable<Problem> problems) => new(matter, seen, [.. problems.Select(Finding.Of)]);
@@ -25,10 +25,10 @@ public sealed record Finding(string What, [property: JsonPropertyName("Mend")] s
     /// <summary>A shell command with its values escaped, fit to be copied and run; empty if the repair is prose.</summary>
     public string Command { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The problem's code, which the reference explains. Earlier versions omit most.</summary>
+    /// <summary>The problem's code, which the reference explains.</summary>
     public string Code { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The command only shows more, and repairs nothing. Earlier versions omit it.</summary>
+    /// <summary>The command only shows more, and repairs nothing.</summary>
     public bool Inspects { get; init; }
 
     public static Finding Of(Problem problem) => new(problem.Message, problem.Advice.Length > 0 ? problem.Advice : problem.Remedy, problem.Type.Severity == Severity.Notice)

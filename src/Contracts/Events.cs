@@ -11,7 +11,7 @@ namespace MeshNet.Contracts;
 /// <param name="Subject">The container, network, host or plugin call concerned; empty if only the text names it.</param>
 /// <param name="Text">The human-readable message.</param>
 /// <param name="Correlation">The short id of the endpoint or network in all hosts' logs; empty if there is none.</param>
-/// <param name="Code">The code of the problem or conflict; absent for other events, and from earlier versions.</param>
+/// <param name="Code">The code of the problem or conflict; absent for other events.</param>
 public sealed record EventRow(
     ulong Number,
     DateTime Time,

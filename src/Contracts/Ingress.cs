@@ -15,7 +15,7 @@ public sealed record IngressRow(
     /// <summary>This host has opened the port, whether or not a container serves it.</summary>
     public bool Open { get; init; }
 
-    /// <summary>The edges from which this host takes the port's connections. Earlier versions omit it.</summary>
+    /// <summary>The edges from which this host takes the port's connections.</summary>
     public ImmutableArray<string> Edges { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Why a port without a known fault could not be verified; null if it was.</summary>

@@ -46,7 +46,7 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
     /// <summary>Its host has been declared dead, so <see cref="Health"/> is the last known value.</summary>
     public bool NodeDead { get; init; }
 
-    /// <summary>The name that tells it from its replicas on other hosts: NAME.HOST. Earlier versions omit it.</summary>
+    /// <summary>The name that tells it from its replicas on other hosts: NAME.HOST.</summary>
     public string QualifiedName { get; init => field = value ?? ""; } = "";
 
     /// <summary>It is the host's own address on an exposed network, not a container's.</summary>

@@ -48,7 +48,7 @@ public sealed record NodeRow(
     /// <summary>If the path to it is narrower than most: the largest packet of a container that fits it, on an unencrypted network. Otherwise 0.</summary>
     public int NarrowMtu { get; init; }
 
-    /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty for a host of an earlier version.</summary>
+    /// <summary>"open", "translated" (behind NAT) or "filtered" (behind a firewall); empty while it is not known.</summary>
     public string Inbound { get; init => field = value ?? ""; } = "";
 
     /// <summary>Only for this host: its NAT is "none", "cone", "symmetric", "remapping" (probably symmetric) or "unknown".</summary>
@@ -146,6 +146,6 @@ public sealed record PathRow(
     long? ClockAheadMilliseconds,
     long? ClockUncertaintyMilliseconds)
 {
-    /// <summary>"WireGuard", or "clear" if only encrypted networks are private on this path. Empty if it is not known. Earlier versions omit it.</summary>
+    /// <summary>"WireGuard", or "clear" if only encrypted networks are private on this path. Empty if it is not known.</summary>
     public string Encryption { get; init => field = value ?? ""; } = "";
 }

@@ -39,8 +39,8 @@ public sealed record Answer(string Message);
 
 /// <summary>The body of every status of 400 and above.</summary>
 /// <param name="Error">The message for a person; its wording may change.</param>
-/// <param name="Code">The class of the reason, one of nine; empty from versions before 0.2.0.</param>
-/// <param name="Reason">The precise reason; empty from versions before 0.3.0. Later versions may add values.</param>
+/// <param name="Code">The class of the reason, one of nine.</param>
+/// <param name="Reason">The precise reason. Later versions may add values.</param>
 public sealed record Failure(string Error, string Code = "", string Reason = "")
 {
     public static Failure Of(string error, RefusalCode code) => new(error, NameOf(code.Class()), NameOf(code));

@@ -35,10 +35,10 @@ public sealed record StatusReport(
     /// <summary>The containers' MTU: the underlay MTU that most hosts have, less the encapsulation; 0 outside a mesh.</summary>
     public int Mtu { get; init; }
 
-    /// <summary>The hosts whose path is narrower than most. Earlier versions omit it.</summary>
+    /// <summary>The hosts whose path is narrower than most.</summary>
     public ImmutableArray<NarrowPathRow> NarrowPaths { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>How each direct-mode network with local containers reaches the other hosts. Earlier versions omit it.</summary>
+    /// <summary>How each direct-mode network with local containers reaches the other hosts.</summary>
     [JsonPropertyName("Ways")]
     public ImmutableArray<WayRow> Paths { get; init => field = value.IsDefault ? [] : value; } = [];
 
@@ -48,20 +48,20 @@ public sealed record StatusReport(
     /// <summary>The ports published on MeshNet's own gateway bridge, which Docker does not know about.</summary>
     public ImmutableArray<PublishedRow> Published { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>The networks on which this host has an address. Earlier versions omit it.</summary>
+    /// <summary>The networks on which this host has an address.</summary>
     public ImmutableArray<ExposureRow> Exposed { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>The mesh's edges. Earlier versions omit it.</summary>
+    /// <summary>The mesh's edges.</summary>
     public ImmutableArray<EdgeRow> Edges { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>How many hosts have joined the admin cluster; null if <c>meshnet.admin.enabled</c> is off.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Admin { get; init; }
 
-    /// <summary>The same as <see cref="Problems"/>, for programs. Earlier versions omit it.</summary>
+    /// <summary>The same as <see cref="Problems"/>, for programs.</summary>
     public ImmutableArray<ProblemDetail> ProblemDetails { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>The same as <see cref="Notices"/>, for programs. Earlier versions omit it.</summary>
+    /// <summary>The same as <see cref="Notices"/>, for programs.</summary>
     public ImmutableArray<ProblemDetail> NoticeDetails { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Sets the problems and notices, in both forms.</summary>
@@ -86,9 +86,6 @@ public sealed record StatusReport(
             NoticeDetails = NoticeDetails.RemoveRange(hidden),
         };
     }
-
-    /// <summary>The problems in detail, whichever version reported them.</summary>
-    public ImmutableArray<ProblemDetail> ListProblems() => ProblemDetails.IsEmpty ? [.. Problems.Select(ProblemDetail.OfText)] : ProblemDetails;
 }
 
 /// <summary>A problem or notice.</summary>
@@ -99,7 +96,7 @@ public sealed record StatusReport(
 /// <param name="Text">The message with the remedy, as <c>meshnet status</c> prints it.</param>
 public sealed record ProblemDetail(string Code, string Severity, string Subject, string Message, string Remedy, string Text)
 {
-    /// <summary>The command in <see cref="Remedy"/> only shows more, and repairs nothing. Earlier versions omit it.</summary>
+    /// <summary>The command in <see cref="Remedy"/> only shows more, and repairs nothing.</summary>
     public bool Inspects { get; init; }
 
     /// <summary>Known only to the daemon that reports it.</summary>
@@ -112,7 +109,7 @@ public sealed record ProblemDetail(string Code, string Severity, string Subject,
         IsPrivate = problem.Type.IsPrivate,
     };
 
-    /// <summary>For a problem of which only the text is known, such as one from an earlier version.</summary>
+    /// <summary>For a problem of which only the text is known, such as a host's failure to answer.</summary>
     public static ProblemDetail OfText(string text) => new("", "", "", text, "", text);
 
     /// <summary>The text with the code, by which the reference explains it.</summary>
@@ -135,6 +132,6 @@ public sealed record PublishedRow(string Container, int Port, string Protocol, s
 /// <summary>Something that is wrong in the mesh.</summary>
 /// <param name="Text">The problem and its remedy.</param>
 /// <param name="Hosts">The hosts that report it.</param>
-/// <param name="Code">Empty from hosts of earlier versions, like <paramref name="Command"/>.</param>
+/// <param name="Code">Empty for a host that does not answer, like <paramref name="Command"/>.</param>
 /// <param name="Command">The remedy, to run on those hosts.</param>
 public sealed record ProblemRow(string Text, ImmutableArray<string> Hosts, string Code = "", string Command = "");

@@ -21,7 +21,6 @@ public sealed class EventSubscriberActor : MatchingActor, IWithTimers
 
     private readonly AkkaCluster _cluster = AkkaCluster.Get(Context.System);
     private readonly IActorRef _mediator = DistributedPubSub.Get(Context.System).Mediator;
-    private readonly string _role = Context.System.Settings.Config.GetString("akka.cluster.pub-sub.role");
     private readonly object _registryRequest = new RegistrySerializer((ExtendedActorSystem)Context.System).Request();
     private readonly EventWatchers _watchers;
     private bool _isRegistered;
@@ -58,10 +57,9 @@ public sealed class EventSubscriberActor : MatchingActor, IWithTimers
         Timers.StartSingleTimer(nameof(RenewalDue), new RenewalDue(), RenewInterval);
     }
 
-    /// <summary>Hosts of earlier versions lack the role, and could not deserialize the message.</summary>
     private void Spread(IDistributedPubSubMessage registry)
     {
-        foreach (AkkaMember member in _cluster.State.Members.Except(_cluster.State.Unreachable).Where(member => member.Status == AkkaStatus.Up && member.HasRole(_role)))
+        foreach (AkkaMember member in _cluster.State.Members.Except(_cluster.State.Unreachable).Where(member => member.Status == AkkaStatus.Up))
         {
             Context.ActorSelection(new RootActorPath(member.Address) / "user" / EventPublisherActor.Name).Tell(registry);
         }

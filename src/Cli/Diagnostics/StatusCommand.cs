@@ -94,7 +94,7 @@ public static class StatusCommand
         (ProblemDetail Problem, string Hosts)[] found =
         [
             .. from reply in replies
-               from problem in reply.Answer?.ListProblems() ?? []
+               from problem in reply.Answer?.ProblemDetails ?? []
                group (Problem: problem, reply.Host) by problem.ToString() into same
                let hosts = same.Select(one => one.Host).Order(StringComparer.Ordinal)
                select (same.First().Problem, string.Join(", ", hosts)),
@@ -113,7 +113,7 @@ public static class StatusCommand
 
     private static void Print(TextWriter output, StatusLines lines, StatusReport status, bool isTerminal)
     {
-        ImmutableArray<ProblemDetail> problems = status.ListProblems();
+        ImmutableArray<ProblemDetail> problems = status.ProblemDetails;
         foreach ((_, string text) in lines.Problems(problems, problem => problem))
         {
             lines.Line("problem", text);
@@ -128,7 +128,7 @@ public static class StatusCommand
     }
 
     /// <summary>A person would take the state "ready" to mean that nothing is wrong.</summary>
-    private static string StateOf(StatusReport status) => (status.State, status.ListProblems().Length) switch
+    private static string StateOf(StatusReport status) => (status.State, status.ProblemDetails.Length) switch
     {
         (HostState.Ready, 1) => $"{status.State} (1 problem)",
         (HostState.Ready, > 1 and int count) => $"{status.State} ({count} problems)",
@@ -165,9 +165,7 @@ public static class StatusCommand
         }
 
         Line("docker", status.Docker);
-        lines.Notices(
-            status.NoticeDetails.IsEmpty ? [.. status.Notices.Select(ProblemDetail.OfText)] : status.NoticeDetails,
-            hasProblems: !status.ListProblems().IsEmpty);
+        lines.Notices(status.NoticeDetails, hasProblems: !status.ProblemDetails.IsEmpty);
         lines.End();
     }
 

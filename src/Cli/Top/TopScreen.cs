@@ -19,7 +19,7 @@ internal static class TopScreen
             CultureInfo.InvariantCulture,
             $"{status.Node}: {status.State}, hosts: {status.NodesAlive} of {status.NodesKnown} reachable, networks: {status.Networks}, "
             + $"endpoints: {status.Endpoints}"));
-        foreach (ProblemDetail problem in status.ListProblems())
+        foreach (ProblemDetail problem in status.ProblemDetails)
         {
             text.WriteLine($"problem: {problem}");
         }

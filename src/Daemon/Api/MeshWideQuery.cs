@@ -68,7 +68,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
         {
             (StatusReport? status, string error) = HostAnswers.Read(result, ModelJson.Default.StatusReport);
             // An unreachable host is already reported by the others.
-            IEnumerable<ProblemDetail> problems = status is not null ? status.ListProblems() : result.Host.Status == MemberStatus.Alive ? [ProblemDetail.OfText(error)] : [];
+            IEnumerable<ProblemDetail> problems = status is not null ? status.ProblemDetails : result.Host.Status == MemberStatus.Alive ? [ProblemDetail.OfText(error)] : [];
             found.AddRange(problems.Select(problem => (problem, result.Host.Name)));
         }
 

@@ -17,7 +17,7 @@ public interface IMeshHosts
     /// <exception cref="ControlException">Also: there is no such host.</exception>
     Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation);
 
-    /// <summary>Has the hosts publish their new events until the result is disposed of. Batches can be lost, and hosts of earlier versions publish none.</summary>
+    /// <summary>Has the hosts publish their new events until the result is disposed of. Batches can be lost.</summary>
     /// <param name="published">Must not block.</param>
     IDisposable WatchEvents(Action<JournalBatch> published);
 }

@@ -121,7 +121,7 @@ public sealed class NodeRows(IDurableStore store)
         return writer.ToArray();
     }
 
-    /// <param name="smallest">From the row that every version writes. If the two disagree, an earlier version has run since, and that row counts.</param>
+    /// <param name="smallest">From the row of the address; null if no path is narrow.</param>
     private MeasuredMtus? ReadPaths(MeasuredMtus? smallest)
     {
         if (smallest is null || ReadBytes(PathsKey) is not { } bytes)
@@ -130,8 +130,7 @@ public sealed class NodeRows(IDurableStore store)
         }
 
         WireReader reader = new(bytes);
-        MeasuredMtus paths = MeasuredMtus.Read(ref reader);
-        return paths.Smallest == smallest.Widest ? paths : smallest;
+        return MeasuredMtus.Read(ref reader);
     }
 
     private IEnumerable<IPAddress> ReadAddresses(byte[] key) =>

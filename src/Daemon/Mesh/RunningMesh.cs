@@ -138,17 +138,11 @@ public sealed class RunningMesh : IAsyncDisposable
 
     private static async Task<RunningMesh> StartAsync(DaemonContext context, DisposeStack opened, CancellationToken cancellation)
     {
+        StoreMigration.Run(context.Store, hasExternalSetting: context.Settings.AdvertiseExternal is not null);
         NodeRows rows = new(context.Store);
         LastUnderlay? last = rows.Underlay;
         ExternalAddress? external = await ExternalAddress.ResumeAsync(rows.ExternalFlag, context.Settings.AdvertiseExternal, rows.External, cancellation).ConfigureAwait(false);
         context.Adapters.UseExternal(external?.Address);
-        if (last is { JoinedOver: null })
-        {
-            bool hasFounded = new LifeRows(context.Store.Read).Founds;
-            bool hasExternal = external is not null;
-            last = last with { JoinedOver = JoinedSubnets.Recall(last, hasFounded, rows.Contacts, hasExternal) };
-        }
-
         UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
                 503,

@@ -9,7 +9,7 @@ const NamedMost = 3;
 let all = false;
 
 /**
- * @param problems [{ Text, Hosts, Code?, Command? }]; hosts of earlier versions send neither code nor command
+ * @param problems [{ Text, Hosts, Code?, Command? }]
  * @param state of the page's data: "live", "loading" or "stale"
  */
 export function showProblems(problems, state) {

@@ -53,7 +53,7 @@ public sealed record MeshFacts(
 
         if (status.NodeId.Length == 0)
         {
-            return new(IsWhole: true, status.State, "", "", status.ListProblems(), [], [], [], []);
+            return new(IsWhole: true, status.State, "", "", status.ProblemDetails, [], [], [], []);
         }
 
         List<string> missing = [];
@@ -70,7 +70,7 @@ public sealed record MeshFacts(
             status.State,
             status.Node,
             status.Address,
-            [.. status.ListProblems(), .. missing.Distinct().Select(Unavailable)],
+            [.. status.ProblemDetails, .. missing.Distinct().Select(Unavailable)],
             [.. await nodes.ConfigureAwait(false)],
             [.. await networks.ConfigureAwait(false)],
             [.. await endpoints.ConfigureAwait(false)],

@@ -47,7 +47,7 @@ public sealed class WebhookSender : IAsyncDisposable
     }
 
     private static IEnumerable<Alert> AlertsOf(string host, StatusReport status) =>
-        status.ListProblems().Select(one => new Alert($"{one.Code} {one.Subject}".Trim(), host, $"{one}"));
+        status.ProblemDetails.Select(one => new Alert($"{one.Code} {one.Subject}".Trim(), host, $"{one}"));
 
     private async Task RunAsync()
     {

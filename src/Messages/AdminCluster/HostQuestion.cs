@@ -27,7 +27,7 @@ public sealed record HostQuestion(string Method, string Path, ReadOnlyMemory<byt
     public static HostQuestion Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
-        return new(reader.Text(MethodBytesMax), reader.Text(), reader.Bytes().ToArray()) { RequestId = reader.AtEnd ? "" : reader.Text() };
+        return new(reader.Text(MethodBytesMax), reader.Text(), reader.Bytes().ToArray()) { RequestId = reader.Text() };
     }
 }
 

@@ -27,7 +27,7 @@ public sealed record JoinAccept(IReadOnlyList<MemberClaim> Members) : IWireMessa
     public static JoinAccept Read(ref WireReader reader) => new(MemberClaim.ReadAll(ref reader));
 }
 
-/// <summary>The answer to a <see cref="JoinRequest"/> that cannot be granted. An earlier version drops it, and its join times out.</summary>
+/// <summary>The answer to a <see cref="JoinRequest"/> that cannot be granted.</summary>
 /// <param name="Reason">Continues a sentence that begins with the address of the node that answers.</param>
 public sealed record JoinRefusal(string Reason) : IWireMessage
 {

@@ -26,7 +26,6 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
         writer.Block(Wanted ?? default);
         writer.Byte(PrefixLength);
         writer.Version(Known);
-        // Omitted when unset: earlier versions have no such fields.
         if (RecentlyReleased || !Within.IsEmpty)
         {
             writer.Boolean(RecentlyReleased);
@@ -62,7 +61,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
         if (!reader.AtEnd && reader.Boolean())
         {
             within.Add(reader.Block());
-            for (int left = reader.AtEnd ? 0 : reader.Count(BlockBytes); left > 0; left--)
+            for (int left = reader.Count(BlockBytes); left > 0; left--)
             {
                 within.Add(reader.Block());
             }

@@ -7,7 +7,7 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
 {
     public WireType Type => WireType.PathAsk;
 
-    /// <summary>What is probed, in the stages from <see cref="PathStage.Offer"/> on. Earlier versions ignore those stages, and leave this unread.</summary>
+    /// <summary>What is probed, in the stages from <see cref="PathStage.Offer"/> on.</summary>
     public ProbePath Path { get; init; }
 
     public void Write(WireWriter writer)

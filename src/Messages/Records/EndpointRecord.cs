@@ -38,10 +38,10 @@ public sealed record EndpointRecord(
             (one, writer) => WriteAllow(writer, one.Client!.Destinations)),
     ];
 
-    /// <summary>The ports that it serves; an earlier version does not write them.</summary>
+    /// <summary>The ports that it serves.</summary>
     public ImmutableArray<PortRange> Ports { get; init; } = [];
 
-    /// <summary>Its allow rules; null if the container has no policy. Earlier versions allow everything.</summary>
+    /// <summary>Its allow rules; null if the container has no policy.</summary>
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
     /// <summary>
@@ -50,19 +50,18 @@ public sealed record EndpointRecord(
     /// </summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 
-    /// <summary>Its container's labels that the mesh's Docker API serves. Written only if there are any; an earlier version relays them unread.</summary>
+    /// <summary>Its container's labels that the mesh's Docker API serves.</summary>
     public ContainerLabels Labels { get; init; }
 
-    /// <summary>Earlier versions take every endpoint for a container with a unique name.</summary>
     public EndpointKind Kind { get; init; }
 
-    /// <summary>The containers in its container's network stack, by id. Written only if there are any; an earlier version relays them unread.</summary>
+    /// <summary>The containers in its container's network stack, by id.</summary>
     public ImmutableArray<StackSharer> Sharers { get; init; } = [];
 
-    /// <summary>Set for <see cref="EndpointKind.Client"/>; an earlier version relays it unread.</summary>
+    /// <summary>Set for <see cref="EndpointKind.Client"/>.</summary>
     public ClientRecord? Client { get; init; }
 
-    /// <summary>A client's addresses in networks that were removed; an earlier version relays them unread.</summary>
+    /// <summary>A client's addresses in networks that were removed.</summary>
     public ImmutableArray<FormerAddress> FormerAddresses { get; init; } = [];
 
     /// <summary>The short form of a container's id, which Docker resolves like its names.</summary>
@@ -234,7 +233,6 @@ public enum EndpointKind : byte
 
     /// <summary>
     /// A container of <c>docker compose run</c>. Its aliases count in allow rules, but do not resolve to it.
-    /// Earlier versions take it for an ordinary container.
     /// </summary>
     Job = 4,
 }
@@ -254,7 +252,7 @@ public enum EndpointHealth : byte
     /// <summary>Docker has not started it yet, so packets sent to it may be lost.</summary>
     Joining = 5,
 
-    /// <summary>Its processes are frozen (<c>docker pause</c>). Earlier versions treat a value that they do not know as not healthy.</summary>
+    /// <summary>Its processes are frozen (<c>docker pause</c>).</summary>
     Paused = 6,
 
     /// <summary>Its processes are gone, and Docker has not deleted the endpoint yet. It gets no traffic, but keeps its address.</summary>

@@ -19,7 +19,7 @@ public sealed record IngressRecord(ValueArray<PortRange> Open)
     /// <summary>Its own, while it has <see cref="Ipv6Ports"/>. It cannot send replies to these back over a transit link.</summary>
     public ValueArray<IPAddress> Ipv6Addresses { get; init; } = [];
 
-    /// <summary>What keeps the host's containers from serving their ports. Version 0.3.0 does not read it.</summary>
+    /// <summary>What keeps the host's containers from serving their ports.</summary>
     public ValueArray<IngressFinding> Findings { get; init; } = [];
 
     public byte[] Encode()

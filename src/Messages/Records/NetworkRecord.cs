@@ -38,16 +38,13 @@ public sealed record NetworkRecord(
     /// <summary>Docker's auxiliary addresses (<c>--aux-address</c>) by name: in use outside Docker; no container gets them.</summary>
     public ImmutableSortedDictionary<string, string> Auxiliary { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>Null for a network that carries only IPv4. An earlier version does not write it, and gives containers only IPv4.</summary>
+    /// <summary>Null for a network that carries only IPv4.</summary>
     public Ipv6Subnet? Ipv6 { get; init; }
 
-    /// <summary>Docker's <c>--ip-range</c>, the range for automatic addresses. Null: all of <see cref="Subnet"/>, as on hosts of an earlier version.</summary>
+    /// <summary>Docker's <c>--ip-range</c>, the range for automatic addresses. Null: all of <see cref="Subnet"/>.</summary>
     public Block? Range { get; init; }
 
-    /// <summary>
-    /// The other IPv4 subnets, ascending. An earlier version does not write them: its containers are in the first subnet, and reach only what is
-    /// there.
-    /// </summary>
+    /// <summary>The other IPv4 subnets, ascending.</summary>
     public ImmutableArray<NetworkSubnet> Further { get; init; } = [];
 
     public NetworkSubnets Ipv4Subnets => new(Subnet, Further);

@@ -24,10 +24,10 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
 
     private const int ServiceBytesMin = 6;
 
-    /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically. An earlier version neither writes nor reads them.</summary>
+    /// <summary>Their static addresses (<c>--ip</c> or label), ascending: no host assigns these automatically.</summary>
     public ValueArray<uint> Fixed { get; init; } = [];
 
-    /// <summary>The names for which they want a virtual IP, sorted and in lower case. Since 0.4.0.</summary>
+    /// <summary>The names for which they want a virtual IP, sorted and in lower case.</summary>
     public ValueArray<string> VirtualIps { get; init; } = [];
 
     /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>

@@ -9,7 +9,6 @@ namespace MeshNet.Protocol.Bootstrap;
 /// </summary>
 /// <remarks>
 /// A token's key pair is not ephemeral, so its holder also sends a fresh key, and both agreements go into the HKDF.
-/// Version 0.3.0 sends no fresh key, and ignores one.
 /// </remarks>
 public static class InvitationExchange
 {

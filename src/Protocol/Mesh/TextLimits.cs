@@ -5,7 +5,7 @@ namespace MeshNet.Protocol.Mesh;
 /// <summary>Limits on user-supplied text in records. Checked before anything is written, because every host keeps every record.</summary>
 public static class TextLimits
 {
-    /// <summary>UTF-8 bytes per name, alias, label or option. Earlier versions cannot read a record with a longer one.</summary>
+    /// <summary>UTF-8 bytes per name, alias, label or option.</summary>
     /// <limit of="Networks" beyond="refused; if Docker has already accepted it, the network is removed or the name left out, with a notice">
     /// Bytes in a container name, alias, network label or option
     /// </limit>

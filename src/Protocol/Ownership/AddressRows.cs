@@ -28,13 +28,13 @@ public static class AddressRows
         return (new SpaceId(reader.UInt128()), reader.UInt32());
     }
 
-    /// <summary>The time is not stored, since the clock restarts at each boot. Rows of an earlier version name no container.</summary>
+    /// <summary>The time is not stored, since the clock restarts at each boot.</summary>
     public static AddressState ReadValue(ReadOnlySpan<byte> value)
     {
         WireReader reader = new(value);
-        return new((AddressPhase)reader.Byte(), reader.Endpoint(), TimeSpan.Zero, reader.AtEnd ? "" : reader.Text(), !reader.AtEnd && reader.Boolean())
+        return new((AddressPhase)reader.Byte(), reader.Endpoint(), TimeSpan.Zero, reader.Text(), reader.Boolean())
         {
-            Name = reader.AtEnd ? "" : reader.Text(),
+            Name = reader.Text(),
         };
     }
 }

@@ -61,8 +61,7 @@ public sealed record ConnectionRecord(
     public string? Egress { get; init; }
 
     /// <summary>
-    /// The record counts the seconds for which its container was watched. No connection has this direction and outcome,
-    /// so version 0.5.0 shows it nowhere.
+    /// The record counts the seconds for which its container was watched. No connection has this direction and outcome.
     /// </summary>
     public bool IsWatchTime => Direction == ConnectionDirection.Exit && Outcome == ConnectionOutcome.Allowed;
 
@@ -96,8 +95,8 @@ public sealed record ConnectionRecord(
         {
             Network = reader.Text(),
             Names = [.. reader.Texts()],
-            Allow = reader.AtEnd ? null : reader.Texts().FirstOrDefault(),
-            Egress = reader.AtEnd ? null : reader.Texts().FirstOrDefault(),
+            Allow = reader.Texts().FirstOrDefault(),
+            Egress = reader.Texts().FirstOrDefault(),
         };
     }
 

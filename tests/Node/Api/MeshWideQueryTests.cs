@@ -80,7 +80,10 @@ public sealed class MeshWideQueryTests : IAsyncLifetime
 
     private static HostAnswer Status(params string[] problems)
     {
-        StatusReport status = new("0.1", "ready", "", "", "", "", 0, 0, 0, 0, "", [.. problems], [], ImmutableSortedDictionary<string, long>.Empty);
+        StatusReport status = new("0.1", "ready", "", "", "", "", 0, 0, 0, 0, "", [.. problems], [], ImmutableSortedDictionary<string, long>.Empty)
+        {
+            ProblemDetails = [.. problems.Select(ProblemDetail.OfText)],
+        };
         return new(200, JsonSerializer.SerializeToUtf8Bytes(status, ModelJson.Default.StatusReport));
     }
 

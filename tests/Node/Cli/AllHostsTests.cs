@@ -162,7 +162,10 @@ public sealed class AllHostsTests : IDisposable
         $$"""{"Host":"{{host}}","Node":"{{node}}","Status":200,"Answer":{{answer}}}""";
 
     private static string Status(params string[] problems) => JsonSerializer.Serialize(
-        new StatusReport("0.1.0", "ready", "", "", "", "", 2, 3, 4, 5, "version 28", [.. problems], [], ImmutableSortedDictionary<string, long>.Empty),
+        new StatusReport("0.1.0", "ready", "", "", "", "", 2, 3, 4, 5, "version 28", [.. problems], [], ImmutableSortedDictionary<string, long>.Empty)
+        {
+            ProblemDetails = [.. problems.Select(ProblemDetail.OfText)],
+        },
         new ModelJson(new JsonSerializerOptions()).StatusReport);
 
     private static string Settings(params (string Key, string Value)[] settings) => JsonSerializer.Serialize(

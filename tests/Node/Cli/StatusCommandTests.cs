@@ -29,19 +29,10 @@ public sealed class StatusCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_daemon_of_an_earlier_version_says_nothing_of_ways()
-    {
-        JsonObject answer = JsonNode.Parse(JsonSerializer.Serialize(Report, ModelJson.Default.StatusReport))!.AsObject();
-        Assert.True(answer.Remove("Ways"));
-
-        Assert.DoesNotContain("\npath:", await Print(answer.ToJsonString()), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_users_text_reaches_the_terminal_without_escape_codes_and_forges_no_line()
     {
         string words = await Print(JsonSerializer.Serialize(
-            Report with { Problems = ["network no\e[2J\u009bpe\r\nstate:      forged"], Node = "host\u202e" }, ModelJson.Default.StatusReport));
+            Report with { ProblemDetails = [ProblemDetail.OfText("network no\e[2J\u009bpe\r\nstate:      forged")], Node = "host\u202e" }, ModelJson.Default.StatusReport));
 
         Assert.Contains(@"problem:    network no\u001b[2J\u009bpe\u000d\u000astate:      forged", words, StringComparison.Ordinal);
         Assert.Single(words.Split('\n'), line => line.StartsWith("state:", StringComparison.Ordinal));
@@ -53,10 +44,9 @@ public sealed class StatusCommandTests : IDisposable
     {
         string broken = JsonSerializer.Serialize(Report.With([MeshProblems.StoreUnwritable.Raise("", "the disk is full")]), ModelJson.Default.StatusReport);
         string noticed = JsonSerializer.Serialize(Report.With([MeshProblems.RowDropped.Raise("", (bucket: "log", error: "short"))]), ModelJson.Default.StatusReport);
-        string earlier = JsonSerializer.Serialize(Report with { Problems = ["the disk is full"] }, ModelJson.Default.StatusReport);
 
         Assert.Contains("problem:    the disk is full [store-unwritable]\n", await Print(broken), StringComparison.Ordinal);
-        Assert.Equal((1, 0, 1), ((await Run(broken, "--check")).Exit, (await Run(noticed, "--check")).Exit, (await Run(earlier, "--check", "--json")).Exit));
+        Assert.Equal((1, 0, 1), ((await Run(broken, "--check")).Exit, (await Run(noticed, "--check")).Exit, (await Run(broken, "--check", "--json")).Exit));
     }
 
     private async Task<string> Print(string answer)

@@ -35,7 +35,7 @@ public sealed class TerminalOutputTests : IDisposable
     [Fact]
     public async Task Status_begins_with_the_problems_and_has_the_same_words_in_a_pipe()
     {
-        Answer(s_status with { Problems = ["no packet crosses hosts"] });
+        Answer(s_status with { ProblemDetails = [ProblemDetail.OfText("no packet crosses hosts")] });
 
         string[] read = await RunAsync(isTerminal: true, "status");
         string[] piped = await RunAsync(isTerminal: false, "status");
@@ -144,7 +144,7 @@ public sealed class TerminalOutputTests : IDisposable
     public async Task The_status_of_all_hosts_begins_with_the_problems_and_the_silent_hosts()
     {
         Answer(s_home, s_office);
-        string status = JsonSerializer.Serialize(s_status with { Problems = ["no packet crosses hosts"] }, new ModelJson(new JsonSerializerOptions()).StatusReport);
+        string status = JsonSerializer.Serialize(s_status with { ProblemDetails = [ProblemDetail.OfText("no packet crosses hosts")] }, new ModelJson(new JsonSerializerOptions()).StatusReport);
         _answers["/meshnet/all/status"] = $$"""
             {"Host":"home","Node":"1","Status":200,"Answer":{{status}}}
             {"Host":"office","Node":"2","Error":"office did not respond"}

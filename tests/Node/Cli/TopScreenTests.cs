@@ -55,7 +55,10 @@ public sealed class TopScreenTests
     {
         StatusReport status = new(
             "0.1", "ready", "docker-node1", "1", "", "", 1, 2, 2, 13, "", ["the disk is full"], [],
-            counters.ToImmutableSortedDictionary(counter => counter.Name, counter => counter.Value, StringComparer.Ordinal));
+            counters.ToImmutableSortedDictionary(counter => counter.Name, counter => counter.Value, StringComparer.Ordinal))
+        {
+            ProblemDetails = [ProblemDetail.OfText("the disk is full")],
+        };
         return new(second * Stopwatch.Frequency, status, Nodes, Networks, ImmutableSortedDictionary<string, StatusReport>.Empty.Add("1", status));
     }
 }

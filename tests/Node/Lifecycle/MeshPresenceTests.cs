@@ -29,7 +29,8 @@ public sealed class MeshPresenceTests : DaemonTest
         Assert.Equal(("192.0.2.77:7946", "IPv4 on eth0, MTU 1400"), (status.Address, status.Underlay));
         Assert.EndsWith("--token - 192.0.2.77:7946", await daemon.JoinLineAsync(CancellationToken.None), StringComparison.Ordinal);
         await daemon.DisposeAsync();
-        Assert.Equal(new LastUnderlay(moved.Address, "eth0"), new NodeRows(_world.Disk).Underlay);
+        LastUnderlay stored = new NodeRows(_world.Disk).Underlay!;
+        Assert.Equal((moved.Address, "eth0"), (stored.Address, stored.LinkName));
     }
 
     [Fact]
