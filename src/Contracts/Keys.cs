@@ -25,9 +25,9 @@ public sealed record KeyStatus(string Key, string MadeBy, long Seconds, [propert
     /// <summary>The problems and notices of a rotation, apart from <see cref="Error"/>.</summary>
     public IEnumerable<Problem> Problems()
     {
-        if (IsChanging)
+        if (IsChanging && Seconds >= StuckAfterSeconds)
         {
-            yield return (Seconds >= StuckAfterSeconds ? KeyProblems.RotationStuck : KeyProblems.Rotating).Raise("", Describe());
+            yield return KeyProblems.RotationStuck.Raise("", Describe());
         }
 
         foreach (HostKeyRow host in Hosts.Where(host => host.Progress == HostKeyRow.LeftOut))

@@ -147,12 +147,6 @@ public static class DockerProblems
         Help = "Docker tells MeshNet the name and labels of a network only after it has created the network, so MeshNet can refuse them only by removing the network again.",
     };
 
-    public static readonly ProblemType<(string cause, string outcome)> NetworkEvicted = new(
-        "network-copy-removed", Severity.Notice, "{cause}: {outcome}", Remedy.None)
-    {
-        Help = "This host's Docker had a network that duplicated or conflicted with a network of the mesh. It had no containers, so the daemon removed it.",
-    };
-
     public static readonly ProblemType<(string network, string subnets, string shown)> StaleSubnet = new(
         "network-subnet-stale",
         Severity.Notice,

@@ -43,7 +43,7 @@ public static class KeyCommands
             output,
             ["ID", "NAME", "REACHABLE", "KEY"],
             status.Hosts.Select(host => new[] { host.Id[..8], host.Name, host.Reachable ? "yes" : "no", host.Progress }));
-        IEnumerable<string> problems = status.Problems().Where(problem => problem.Type != KeyProblems.Rotating).Select(problem => problem.ToString());
+        IEnumerable<string> problems = status.Problems().Select(problem => problem.ToString());
         foreach (string line in status.Error.Length > 0 ? problems.Prepend(status.Error) : problems)
         {
             output.WriteLine(line);

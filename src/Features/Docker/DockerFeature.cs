@@ -22,7 +22,7 @@ public static class DockerFeature
             DockerProblems.IpamRefused, DockerProblems.CutOff, DockerProblems.StaleReference, DockerProblems.StaleSubnet,
             DockerProblems.NetworkLost, DockerProblems.PortsClosed,
             DockerProblems.NotRevived, DockerProblems.CheckFailed,
-            DockerProblems.NetworkDiscarded, DockerProblems.NetworkEvicted, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
+            DockerProblems.NetworkDiscarded, DockerProblems.RemovalRefused, RuntimeProblems.Unsupported,
         ]),
         new ProblemFeature(
             "Labels",

@@ -43,7 +43,7 @@ public static class ProblemRegistry
         ]),
         new("Keys",
         [
-            KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut, KeyProblems.Rotating,
+            KeyProblems.LeftOut, KeyProblems.UnknownMaker, KeyProblems.Forged, KeyProblems.Stranger, KeyProblems.RotationStuck, KeyProblems.HostLockedOut,
             KeyProblems.HostsAway, KeyProblems.PublicKeyChanged, KeyProblems.PublicKeyInvalid, KeyProblems.RemovedHasKey, KeyProblems.RemovedHasSecret,
             KeyProblems.Unconfirmed, KeyProblems.RevokedTokenUsed,
         ]),

@@ -111,12 +111,6 @@ public static class KeyProblems
             + "See /usr/share/doc/meshnet/docs/operations/rotate-keys.md.",
     };
 
-    public static readonly ProblemType<string> Rotating = new(
-        "key-rotating", Severity.Notice, "{progress}", Remedy.None)
-    {
-        Help = "A key rotation is in progress. Among reachable hosts it takes seconds.",
-    };
-
     public static readonly ProblemType<string> HostsAway = new(
         "key-not-delivered",
         Severity.Notice,

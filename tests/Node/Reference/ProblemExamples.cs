@@ -35,7 +35,6 @@ internal static class ProblemExamples
         ["host-report-missing"] = "the containers reach each other, but {docker-node2} did not report its state: {docker-node2 (192.168.205.11:7947) did not respond within 2 s}",
         ["record-unreadable"] = "record {RECORD} of {docker-node2}, like {2} more,{} cannot be read ({ERROR}) and is ignored: run one version of MeshNet on all hosts; "
             + "if that does not help, let {docker-node2} leave the mesh and join again",
-        ["key-rotating"] = Rotation,
         ["key-rotation-stuck"] = Rotation + ": see their status; if a host is gone for good, remove it with 'meshnet node rm'",
         ["api-not-listening"] = "the management API cannot be served at {127.0.0.1:8558}: {Failed to bind to address http://127.0.0.1:8558: address already in use}. "
             + "Correct meshnet.management.host and port, or stop what uses the port ('ss -lntp' shows it)",
@@ -47,7 +46,6 @@ internal static class ProblemExamples
         ["docker-check-failed"] = "Docker's state could not be reconciled with the mesh{}: {}"
             + "Docker did not answer {GET /containers/json} within {10} s: "
             + "it may be waiting for a lock or for a network plugin; try again later",
-        ["network-copy-removed"] = TwoNetworks + "{}: {}this host had no containers on its copy and now uses the other one",
         ["network-copy-in-use"] = TwoNetworks + "{}: it must be removed from Docker on this host, but is in use: {network demo has active endpoints}",
         ["label-attach-failed"] = "container {web}: {}address {10.1.0.9} of the label {meshnet.ip} is in none of its networks {demo}",
         ["kernel-error"] = "network {demo}: {}create {vxlan mnvx0}: {File exists (EEXIST): A VXLAN device with the specified VNI already exists}",

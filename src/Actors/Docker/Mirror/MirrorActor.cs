@@ -208,7 +208,7 @@ internal sealed class MirrorActor : WorkQueueActor
         }
         if (step is MirrorStep.Evict evict)
         {
-            Context.Parent.Tell(new Notice(DockerProblems.NetworkEvicted.Raise(evict.Name, (cause: evict.Cause, outcome: evict.Outcome))));
+            Context.GetLogger().Info("{0}: {1}", evict.Cause, evict.Outcome);
         }
 
         _mirror.Succeeded(step);
