@@ -134,7 +134,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
                where IPAddress.IsValid(gateway)
                select gateway,
         ];
-        if (own.Length == 0 || own.Length + foreign.Length == 1)
+        if (own.Length == 0)
         {
             return [];
         }

@@ -24,7 +24,7 @@ internal sealed class ContainerRouter(GatewayHost host) : IContainerRouter
             _ => ForeignGateway.None,
         };
         ContainerMulticast.Ensure(container.Netlink, local.Networks, gateway);
-        SourceRoutes.Ensure(container.Netlink, gateways);
+        SourceRoutes.Ensure(container.Netlink, gateways.IsEmpty ? [] : WithOwnGateway(container, gateways));
         if (links.GatewayAddresses.IsEmpty && !former.IsEmpty)
         {
             FormerAddresses.Keep(host, container, local.Endpoints, former);
@@ -33,5 +33,17 @@ internal sealed class ContainerRouter(GatewayHost host) : IContainerRouter
         return [.. former.Union(links.GatewayAddresses.Where(IsIpv4))];
 
         static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+    }
+
+    /// <summary>Docker does not know the route to MeshNet's gateway bridge.</summary>
+    /// <returns>None if each address family has only one gateway.</returns>
+    private static IPAddress[] WithOwnGateway(ContainerSide container, ImmutableArray<IPAddress> gateways)
+    {
+        IEnumerable<IPAddress?> routed =
+            from route in container.Netlink.Routes.List()
+            where route is { IsDefault: true, Metric: ContainerSide.RouteMetric }
+            select route.Gateway;
+        IPAddress[] all = [.. gateways.Union(routed.OfType<IPAddress>())];
+        return all.DistinctBy(gateway => gateway.AddressFamily).Count() == all.Length ? [] : all;
     }
 }

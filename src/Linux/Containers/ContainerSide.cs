@@ -7,7 +7,7 @@ namespace MeshNet.Linux.Containers;
 public sealed class ContainerSide : IDisposable
 {
     /// <summary>Of our routes. Docker's have metric 0, and it fails a container's start if one exists.</summary>
-    internal const uint RouteMetric = 100;
+    public const uint RouteMetric = 100;
 
     private const int InterfacesMax = 256;
 

@@ -318,13 +318,6 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
 
     private Task Offer(int host, string destinations) => Restart(host, $"egress.exit-for = [\"{destinations}\"]");
 
-    private async Task Restart(int host, string setting)
-    {
-        await Nat.Set(host, setting);
-        await Nat.Run("stop", host, LabHost.MeshNetDaemon);
-        await Nat.Run("start", host, LabHost.MeshNetDaemon);
-    }
-
     private Task Serve(int host, string name, params string[] options)
     {
         Afterwards(() => Nat[host].Docker("rm", "-f", name));

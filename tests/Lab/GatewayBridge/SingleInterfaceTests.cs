@@ -10,6 +10,7 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
     private const int Edge = 1;
     private const int Home = 2;
     private const string Whoami = "curl -sS -m 3 203.0.113.10/cgi-bin/address";
+    private const string OneInterface = "meshnet --ipam-driver meshnet -o single-interface=true";
 
     public sealed class Sites() : SharedNatLab(2, "--site", "home=2", "--underlay", "both");
 
@@ -198,16 +199,24 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
     }
 
     [Theory]
-    [InlineData("docker network create")]
-    [InlineData("docker network create -d meshnet --ipam-driver meshnet -o single-interface=true")]
-    public async Task Connections_survive_when_docker_removes_the_second_interface(string create)
+    [InlineData("bridge", "docker")]
+    [InlineData(OneInterface, "docker")]
+    [InlineData(OneInterface, "meshnet")]
+    public async Task Connections_through_the_second_interface_survive_a_connect(string driver, string gateway)
     {
-        string network = $"joined{create.Length}";
+        if (gateway != "docker")
+        {
+            Afterwards(() => Restart(Edge, "egress.gateway = docker"));
+            await Restart(Edge, $"egress.gateway = {gateway}");
+        }
+
+        string network = $"{driver.Split(' ')[0]}-{gateway}";
         await Nat.CreateNetwork(Edge, $"two{network}");
-        await Shell(Edge, $"{create} {network}");
+        await Shell(Edge, $"docker network create -d {driver} {network}");
         await Serve(Edge, "mover", "--network", $"two{network}");
         Afterwards(() => Nat[Edge].Exec("sh", "-c", $"docker rm -f mover; docker network rm {network}"));
         string inside = await Nat[Edge].NetworkNamespaceOf("mover");
+        await Shows(Edge, $"docker exec mover {Whoami}", Nat[Edge].Address);
         using Socket listener = await NamespaceSocket.OpenTcp(Nat[Edge].NetworkNamespace);
         listener.Bind(new IPEndPoint(IPAddress.Parse(Nat[Edge].Address), 0));
         listener.Listen();
@@ -219,7 +228,8 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
 
         await Shell(Edge, $"docker network connect {network} mover");
 
-        Assert.DoesNotContain("eth1", await Shell(Edge, "docker exec mover ip route"), StringComparison.Ordinal);
+        string source = await Nat[Edge].AddressOf("mover", network);
+        await Shows(Edge, "docker exec mover ip route get 203.0.113.10", source);
         await atHost.SendAsync("the server speaks first"u8.ToArray());
         Assert.NotEqual(0, await toHost.ReceiveAsync(new byte[100]).WaitAsync(NatLab.Timeout));
         await toOutside.SendAsync("GET /cgi-bin/address HTTP/1.0\r\n\r\n"u8.ToArray());

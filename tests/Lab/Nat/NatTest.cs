@@ -53,6 +53,13 @@ public abstract class NatTest(SharedNatLab shared) : IAsyncLifetime
 
     protected void Afterwards(Func<Task> undo) => _undo.Push(undo);
 
+    protected async Task Restart(int host, string setting)
+    {
+        await Nat.Set(host, setting);
+        await Nat.Run("stop", host, LabHost.MeshNetDaemon);
+        await Nat.Run("start", host, LabHost.MeshNetDaemon);
+    }
+
     protected async Task KillDaemon(int host)
     {
         Afterwards(() => Nat.Run("start", host, LabHost.MeshNetDaemon));

@@ -148,11 +148,4 @@ public sealed class TransitTests(TransitTests.Sites sites) : NatTest(sites), ICl
                 || text.Contains("does not listen", StringComparison.Ordinal),
             NatLab.Timeout)));
     }
-
-    private async Task Restart(int host, string setting)
-    {
-        await Nat.Set(host, setting);
-        await Nat.Run("stop", host, LabHost.MeshNetDaemon);
-        await Nat.Run("start", host, LabHost.MeshNetDaemon);
-    }
 }
