@@ -33,8 +33,9 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 0.6, "single", "run1", Relation.Ratio, "bridge", Above: "none"),
         new(true, 1, "single", "flow", Relation.Ratio, "meshnet"),
         // One more bridge, veth and NAT cost about a fifth. These bounds keep that from growing.
-        new(true, 0.8, "singlein", "flow", Relation.Ratio, "bridgein"),
-        new(true, 0.76, "singleout", "flow", Relation.Ratio, "bridgeout"),
+        // For one flow, the cost depends too much on the processor for any bound.
+        Unbounded("singlein", "flow", "bridgein"),
+        Unbounded("singleout", "flow", "bridgeout"),
         new(true, 0.82, "singlein", "connections", Relation.Ratio, "bridgein"),
         new(true, 0.8, "singleout", "connections", Relation.Ratio, "bridgeout"),
         new(true, 12, "meshnet", "names"),
@@ -44,12 +45,20 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 2, "meshnet100", "traffic", Relation.Ratio, "serf100"),
     ];
 
+    /// <summary>It is only reported, and no value misses it.</summary>
+    private bool IsFigure => IsLeast && Bound == 0;
+
     /// <summary>For example: MeshNet: TCP, 1 flow: at least 0.86 × the hosts themselves.</summary>
     public override string ToString()
     {
         Table table = Table.With(Column);
         Column column = table.ColumnOf(Column);
         string what = Above is null ? column.Title : $"time added to {column.Title}";
+        if (IsFigure)
+        {
+            return $"{table.TitleOf(Row)}: {what}: ratio to {table.TitleOf(Other)}";
+        }
+
         string bound = $"{table.TitleOf(Row)}: {what}: at {(IsLeast ? "least" : "most")} {Figure.Of(Bound)}";
         return Relation == Relation.Ratio ? $"{bound} × {table.TitleOf(Other)}" : $"{bound} {column.Unit}".TrimEnd();
     }
@@ -58,9 +67,15 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
     public Spread? Reached(Samples samples) => Above is null ? samples.Of(Row, Column, Relation, Other) : samples.RatioAbove(Above, Row, Column, Other);
 
     /// <summary>In Markdown.</summary>
-    public string Verdict(double value) => IsMissedBy(value) ? "**missed**" : (IsLeast ? value >= Bound : value <= Bound) ? "reached" : "within 5 %";
+    public string Verdict(double value) => IsFigure ? "no target"
+        : IsMissedBy(value) ? "**missed**"
+        : (IsLeast ? value >= Bound : value <= Bound) ? "reached"
+        : "within 5 %";
 
     public bool IsMissedBy(double value) => IsLeast ? value < Bound * (1 - Tolerance) : value > Bound * (1 + Tolerance);
+
+    private static Target Unbounded(string row, string column, string other) =>
+        new(IsLeast: true, 0, row, column, Relation.Ratio, other);
 
     private static Target[] OfManyHosts(int count) =>
     [
