@@ -11,6 +11,13 @@ internal static partial class LibcAdditions
     /// <summary>linux/nsfs.h: returns the CLONE_NEW* constant of the namespace that a descriptor refers to.</summary>
     public const int NS_GET_NSTYPE = 0xb703;
 
+    /// <summary>linux/sockios.h, linux/ethtool.h and net/if.h.</summary>
+    public const int SIOCETHTOOL = 0x8946;
+    public const uint ETHTOOL_GSG = 0x18;
+    public const uint ETHTOOL_SSG = 0x19;
+    public const int IFNAMSIZ = 16;
+    public const int IfreqBytes = 40;
+
     /// <summary>sys/resource.h.</summary>
     public const int RLIMIT_NOFILE = 7;
 

@@ -94,6 +94,12 @@ public sealed class TunnelEnd(IHostNamespace host, IWireGuard wireGuard, string 
                 }
 
                 Address(inside, plan, result);
+                if (wireGuard is KernelWireGuard)
+                {
+                    result.TryEdit(KernelObject.Link, deviceName, () =>
+                        ScatterGather.TurnOff(inside.Namespace, deviceName));
+                }
+
                 result.Try(KernelObject.Rules, TunnelRelay.Table, () =>
                     new TunnelRelay(inside.Netlink, deviceName).Ensure(plan, result));
                 result.Try(KernelObject.Rules, TunnelTraffic.Table, () => new TunnelTraffic(inside.Namespace).Ensure(plan, result));

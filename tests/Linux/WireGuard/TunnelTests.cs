@@ -43,6 +43,25 @@ public sealed class TunnelTests
 
     [WireGuardTheory]
     [ClassData(typeof(Backends))]
+    public void Scatter_gather_is_kept_off_on_the_kernels_device_alone(string backend)
+    {
+        using TwoHosts lab = new(wireGuard: Backends.Open(backend));
+        Join(lab);
+        bool isKernel = backend == nameof(KernelWireGuard);
+        string wanted = isKernel ? "tx-scatter-gather: off" : "tx-scatter-gather: on";
+        string device = lab.TunnelDevice(0);
+        Assert.Contains(wanted, Inside(lab, "ethtool", "-k", device), StringComparison.Ordinal);
+
+        Inside(lab, "ethtool", "-K", device, "sg", "on");
+        KernelResult repair = new();
+        lab.Overlays[0].Tunnel.Ensure(Plan(lab, 0), repair);
+
+        Assert.Contains(wanted, Inside(lab, "ethtool", "-k", device), StringComparison.Ordinal);
+        Assert.Equal(isKernel, repair.Edits.Contains($"turned scatter-gather off on {device}"));
+    }
+
+    [WireGuardTheory]
+    [ClassData(typeof(Backends))]
     public async Task Nothing_leaves_in_clear_whatever_becomes_of_the_tunnel(string backend)
     {
         using TwoHosts lab = new(wireGuard: Backends.Open(backend));
@@ -268,7 +287,7 @@ public sealed class TunnelTests
         return cable.CountReceived(Convert.FromHexString(Payload), mac);
     }
 
-    private static void Inside(TwoHosts lab, params string[] command) =>
+    private static string Inside(TwoHosts lab, params string[] command) =>
         lab.Hosts[0].Execute("nsenter", [$"--net={lab.HiddenDirectory(0)}/{TunnelEnd.Device}", .. command]);
 }
 
