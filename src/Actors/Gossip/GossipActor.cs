@@ -31,6 +31,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private MeshStateMachine _machine = null!;
     private MeshView? _published;
     private MembershipView? _members;
+    private ulong? _sharedRoot;
     private TimeSpan _nextDismissal;
     private TimeSpan _nextLazyCommit;
     private TimeSpan _nextSpaceCheck;
@@ -246,6 +247,8 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         ];
         _members = view;
         _machine.SetIdentity(view.Identity, view.Quarantine, Now, view.HasMoved);
+        Func<NodeId, Member?> find = view.Members.GetValueOrDefault;
+        _machine.SetWatched([.. view.Members.Values.Where(one => one.IsWatched(find)).Select(one => one.Id)]);
         ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
         Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
     }
@@ -309,6 +312,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         }
 
         _machine.Outbox.Effects.Clear();
+        if (_machine.SharedRoot is var root && root != _sharedRoot)
+        {
+            _sharedRoot = root;
+            _setup.Transport.Tell(new ShareRoot(root));
+        }
+
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
             _machine.NotePublished(Now);

@@ -102,6 +102,9 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
                     _peers.Add(remember.Row);
                     rows.Add(remember.Row);
                     break;
+                case SwimEffect.Vouch vouch:
+                    _transport.Tell(vouch);
+                    break;
                 case SwimEffect.Raise raise:
                     Announce(raise.Event);
                     break;

@@ -156,6 +156,11 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         }
 
         _counters.Decoded(message.Type, bytes);
+        if (message is IHeartbeat heartbeat && !key.IsRetired)
+        {
+            DeliverHashes(arrival, bytes, opened, heartbeat);
+        }
+
         if (TakeOwn(arrival, opened.Sender, message, key))
         {
             return;
@@ -174,6 +179,30 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
         }
 
         Deliver(inbox, bytes, new Received(opened.Sender, source, message) { StartNonce = opened.StartNonce, IsRetired = key.IsRetired, ArrivedAt = arrival.At });
+    }
+
+    /// <summary>Membership and anti-entropy know a host by its advertised address, as with an envelope.</summary>
+    private void DeliverHashes(Arrival arrival, int bytes, OpenedPacket opened, IHeartbeat heartbeat)
+    {
+        if (heartbeat is LinkProbe probe && probe.Target != sender.Paths.Self.Id)
+        {
+            return;
+        }
+
+        Received received = new(opened.Sender, heartbeat.Own, heartbeat)
+        {
+            StartNonce = opened.StartNonce,
+            ArrivedAt = arrival.At,
+        };
+        if (heartbeat.TableHash != 0 && session.Inbox(WireType.Probe) is { } membership)
+        {
+            Deliver(membership, bytes, received);
+        }
+
+        if (heartbeat is LinkProbe { RootHash: not 0 and var root } && session.Inbox(WireType.RootHash) is { } replicas)
+        {
+            Deliver(replicas, bytes, received with { Message = new RootHash(root) });
+        }
     }
 
     /// <returns>True if the message is for the transport alone.</returns>

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Transport.Sealing;
+using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Actors.Transport;
@@ -48,6 +49,12 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
         Receive<MembershipView>(Follow);
         Receive<MeshView>(Follow);
         Receive<LocalUnderlay>(Follow);
+        Receive<SwimEffect.Vouch>(vouch => Paths.Vouch(vouch.TableHash, vouch.Until));
+        Receive<ShareRoot>(root =>
+        {
+            _session.RootHash = root.Hash;
+            Paths.Share(root.Hash);
+        });
         Receive<ProbeAnswered>(answer => _sender.Prober.Take(Now, answer));
         ReceiveForProber<ProbeInput>(input => _sender.Prober.Take(Now, input));
         ReceiveForProber<Received>(_tests.Receive);
@@ -77,6 +84,7 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
         _session.Start(_network, Self, Context.System.Scheduler);
+        Paths.Share(_session.RootHash);
         if (_session.Addresses.View is { } members)
         {
             Follow(members);

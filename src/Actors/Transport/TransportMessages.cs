@@ -28,6 +28,9 @@ public sealed record SendToAddress(IPEndPoint To, IWireMessage Message)
 /// <param name="PacketBytes">The packet size, including the IP header.</param>
 public sealed record SendPadded(IPEndPoint To, IWireMessage Message, int PacketBytes);
 
+/// <summary>To the transport: heartbeats carry this root hash from now on; 0 for none.</summary>
+public sealed record ShareRoot(ulong Hash);
+
 /// <summary>To the transport: deliver messages of these types to this <see cref="TransportReceiver"/> from now on.</summary>
 public sealed record Register(WireType First, WireType Last, IActorRef Receiver);
 

@@ -19,6 +19,9 @@ public sealed class TransportSession(TransportSettings settings) : IDisposable
     /// <summary>The latest; null before the first.</summary>
     internal MeshView? Mesh { get; set; }
 
+    /// <summary>Of the latest <see cref="ShareRoot"/>.</summary>
+    internal ulong RootHash { get; set; }
+
     internal PacketKeys Keys { get; } = new(settings.Cluster, settings.Keys, settings.Self, settings.StartNonce, PacketOpener.SendersFor(settings.MembersMax));
 
     /// <summary>The reply to members that use a retired key; null until the first rotation.</summary>

@@ -21,12 +21,24 @@ public sealed record Member(
     /// <summary>It is behind NAT or a firewall, so its address may be of no use to others, and may be another member's too.</summary>
     public bool IsOutboundOnly => Reach is { Inbound: not Inbound.Open };
 
+    /// <summary>Its heartbeats, and its answers to those of others, stand in for probes. Not so in 0.6.0.</summary>
+    public bool UsesHeartbeats { get; init; }
+
     /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }
 
     /// <summary>It is alive, with the name and address of a silent member, as after a reset or a reinstall.</summary>
     public bool HasTakenPlaceOf(Member silent) =>
         Status == MemberStatus.Alive && Name == silent.Name && Address.Equals(silent.Address);
+
+    /// <summary>It sends heartbeats to this relay, and each of the two probes the other when one is late.</summary>
+    public bool IsWatchedBy(Member relay) =>
+        UsesHeartbeats && relay.UsesHeartbeats && IsOutboundOnly && Reach!.Relays.Contains(relay.Id);
+
+    /// <summary>All its relays are alive and watch it, so it needs no routine probes and no anti-entropy.</summary>
+    public bool IsWatched(Func<NodeId, Member?> find) =>
+        this is { Status: MemberStatus.Alive, Reach.Relays: { Length: > 0 } relays }
+        && relays.All(id => find(id) is { Status: MemberStatus.Alive } relay && IsWatchedBy(relay));
 }
 
 /// <summary>A member's SWIM state. None of these affects the data path (I2).</summary>

@@ -44,7 +44,12 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         }
 
         claim.UInt64(((ulong)Member.Admin.Start << 32) | Member.Admin.Partition);
-        Member.Reach?.Write(claim);
+        if (Member.Reach is { } reach)
+        {
+            reach.Write(claim);
+            claim.Boolean(Member.UsesHeartbeats);
+        }
+
         Member.Later.Write(claim);
         writer.Bytes(claim.Written);
     }
@@ -66,8 +71,15 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         // Earlier versions omit these fields.
         ulong admin = reader.AtEnd ? 0 : reader.UInt64();
         Reach? reach = reader.AtEnd ? null : Reach.Read(ref reader);
+        bool usesHeartbeats = !reader.AtEnd && reader.Boolean();
         LaterFields later = LaterFields.Read(ref reader, Member.LaterBytesMax);
-        Member member = new(id, name, address, incarnation, nonce, status) { Admin = new((uint)(admin >> 32), (uint)admin), Reach = reach, Later = later };
+        Member member = new(id, name, address, incarnation, nonce, status)
+        {
+            Admin = new((uint)(admin >> 32), (uint)admin),
+            Reach = reach,
+            UsesHeartbeats = usesHeartbeats,
+            Later = later,
+        };
         return status <= MemberStatus.Left
             ? new(member, accuser, (flags & RememberedFlag) != 0)
             : throw new WireFormatException($"member status {(byte)status} is not known to this version");

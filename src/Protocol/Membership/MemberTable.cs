@@ -12,6 +12,7 @@ internal sealed class MemberTable
 
     private readonly List<Member> _reachable = [];
     private readonly List<Member> _lost = [];
+    private readonly List<Member> _outboundOnly = [];
 
     /// <summary>The rows that <see cref="Annotations"/> does not have yet, oldest first.</summary>
     private readonly List<Member> _changed = [];
@@ -53,6 +54,9 @@ internal sealed class MemberTable
     /// <summary>Members that are dead or not yet contacted, sorted by id.</summary>
     public IReadOnlyList<Member> Lost => _lost;
 
+    /// <summary>Those of <see cref="Reachable"/> that are not open.</summary>
+    public IReadOnlyList<Member> OutboundOnly => _outboundOnly;
+
     /// <summary>The size that timeouts and retransmissions are computed from.</summary>
     public int ReachableCount => Reachable.Count + 1;
 
@@ -60,6 +64,11 @@ internal sealed class MemberTable
     public bool KnowsOthers => Reachable.Count + Lost.Count > 0;
 
     public bool TryGet(NodeId id, out MemberEntry entry) => _entries.TryGetValue(id, out entry);
+
+    public Member? Find(NodeId id) => TryGet(id, out MemberEntry entry) ? entry.Member : null;
+
+    /// <inheritdoc cref="Member.IsWatched"/>
+    public bool IsWatched(Member member) => member.IsOutboundOnly && member.IsWatched(Find);
 
     public bool IsReachable(NodeId id) => TryGet(id, out MemberEntry entry) && entry.IsReachable;
 
@@ -92,6 +101,7 @@ internal sealed class MemberTable
         {
             Index(_reachable, member, entry.IsReachable);
             Index(_lost, member, entry.IsLost);
+            Index(_outboundOnly, member, entry.IsReachable && member.IsOutboundOnly);
         }
 
         _changed.Add(member);
@@ -112,6 +122,7 @@ internal sealed class MemberTable
             Annotations = View with { Members = View.Members.Remove(id), Displaced = View.Displaced.Remove(id) };
             Index(_reachable, former.Member, belongs: false);
             Index(_lost, former.Member, belongs: false);
+            Index(_outboundOnly, former.Member, belongs: false);
             ChangedAt = now;
         }
     }

@@ -23,6 +23,8 @@ internal sealed class ProbeRoundTrips(SwimContext context)
         return 2 * roundTrip > least ? 2 * roundTrip : least;
     }
 
+    public bool Has(NodeId member) => _samples.ContainsKey(member);
+
     public void Sent(uint sequence, NodeId target)
     {
         if (_sent.Count == SentMax)

@@ -22,7 +22,25 @@ internal sealed class ProbeSchedule(SwimContext context)
         }
 
         _ringIsNext = !_ringIsNext;
-        return _ringIsNext && context.Options.RingSuccessors > 0 ? NextInRing(reachable) : NextInRound(reachable);
+        return (_ringIsNext ? NextInRing() : null) ?? NextInRound(reachable);
+    }
+
+    /// <summary>Members that their relays watch send no routine probes, so the ring closes without them.</summary>
+    /// <returns>Null if this node has no successor.</returns>
+    public Member? NextInRing()
+    {
+        MemberTable table = context.Table;
+        IReadOnlyList<Member> ring = table.OutboundOnly.Count == 0
+            ? table.Reachable
+            : [.. table.Reachable.Where(member => !table.IsWatched(member))];
+        int successors = Math.Min(context.Options.RingSuccessors, ring.Count);
+        if (successors == 0)
+        {
+            return null;
+        }
+
+        _ringStep = (_ringStep + 1) % successors;
+        return ring[(IndexAfterSelf(ring) + _ringStep) % ring.Count];
     }
 
     /// <summary>Leaves out the next turn if it is the round-robin's, three times in four. The ring's bound still holds.</summary>
@@ -36,12 +54,6 @@ internal sealed class ProbeSchedule(SwimContext context)
         _skips = (_skips + 1) % (SkipsMax + 1);
         _ringIsNext = _skips == 0;
         return _skips > 0;
-    }
-
-    private Member NextInRing(IReadOnlyList<Member> reachable)
-    {
-        _ringStep = (_ringStep + 1) % Math.Min(context.Options.RingSuccessors, reachable.Count);
-        return reachable[(IndexAfterSelf(reachable) + _ringStep) % reachable.Count];
     }
 
     /// <summary>The first member whose id is above this node's; the list is in the order of ids and without this node.</summary>

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Membership;
 
 /// <summary>Probes one member per interval, and new suspects at once, directly and indirectly; suspects those that do not ack.</summary>
-internal sealed class Prober(SwimContext context, Broadcaster broadcaster, MembershipRules rules)
+internal sealed class Prober(SwimContext context, Broadcaster broadcaster, MembershipRules rules, Heartbeats heartbeats)
 {
     /// <summary>The limit on concurrent unscheduled probes.</summary>
     private const int InFlightMax = 64;
@@ -9,10 +9,14 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     /// <summary>How long a probe without a direct ack keeps the full probe rate: other members may have failed too.</summary>
     private static readonly TimeSpan AlertTime = TimeSpan.FromSeconds(10);
 
+    /// <summary>How often a probe that heartbeats stand in for is sent anyway, to measure a round trip.</summary>
+    private static readonly TimeSpan RemeasureInterval = TimeSpan.FromMinutes(3);
+
     private readonly ProbeSchedule _schedule = new(context);
     private readonly SortedDictionary<uint, ProbeInFlight> _inFlight = [];
     private TimeSpan _nextProbeAt;
     private TimeSpan _alertUntil;
+    private TimeSpan _remeasureAt;
 
     public ProbeRoundTrips RoundTrips { get; } = new(context);
 
@@ -50,7 +54,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
         if (_nextProbeAt <= context.Now)
         {
-            if (!context.IsLeaving && _schedule.Next() is { } target)
+            if (!context.IsLeaving && NextTarget() is { } target)
             {
                 Probe(target);
             }
@@ -71,18 +75,20 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
         foreach (NodeId id in context.FreshSuspects)
         {
-            if (context.Table.TryGet(id, out MemberEntry entry)
-                && entry.Member.Status == MemberStatus.Suspect
-                && _inFlight.Count < InFlightMax
-                && !context.IsLeaving
-                && !context.Lag.IsBehind
-                && !_inFlight.Values.Any(probe => probe.Target == id))
+            if (context.Table.Find(id) is { Status: MemberStatus.Suspect } suspect && !context.Lag.IsBehind)
             {
-                Probe(entry.Member);
+                ProbeOutOfTurn(suspect);
             }
         }
 
         context.FreshSuspects.Clear();
+    }
+
+    /// <summary>Probes the members whose heartbeats are late, and lets this node's own go on.</summary>
+    public void FollowHeartbeats()
+    {
+        heartbeats.TakeLate().ForEach(ProbeOutOfTurn);
+        heartbeats.Vouch(_nextProbeAt);
     }
 
     public void Answered(NodeId from, uint sequence)
@@ -107,6 +113,37 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
     public void Abandon() => _inFlight.Clear();
 
     private TimeSpan DueAt(ProbeInFlight probe) => probe.NextDue + context.Lag.Grace;
+
+    /// <summary>Null if heartbeats stand in for this probe. They carry no updates, and restore no health.</summary>
+    private Member? NextTarget()
+    {
+        bool isSelfWatched = context.Table.IsWatched(context.Table.Self);
+        Member? target = _schedule.Next();
+        if (target is null || !(isSelfWatched || context.Table.IsWatched(target)))
+        {
+            return target;
+        }
+
+        bool isAtRest = broadcaster.Waiting == 0 && context.Health.Score == 0 && context.Now >= _alertUntil;
+        if (isAtRest && RoundTrips.Has(target.Id) && context.Now < _remeasureAt)
+        {
+            // The ring makes up for the random probes that its members no longer get from watched hosts.
+            return isSelfWatched ? null : _schedule.NextInRing();
+        }
+
+        _remeasureAt = context.Now + RemeasureInterval;
+        return target;
+    }
+
+    private void ProbeOutOfTurn(Member target)
+    {
+        if (_inFlight.Count < InFlightMax
+            && !context.IsLeaving
+            && !_inFlight.Values.Any(probe => probe.Target == target.Id))
+        {
+            Probe(target);
+        }
+    }
 
     private void Probe(Member target)
     {

@@ -15,6 +15,7 @@ public sealed class Swim
     private readonly Broadcaster _broadcaster;
     private readonly Refutation _self;
     private readonly MembershipRules _rules;
+    private readonly Heartbeats _heartbeats;
     private readonly Prober _prober;
     private readonly ProbeRelay _relay;
     private readonly Rejoin _rejoin;
@@ -39,7 +40,8 @@ public sealed class Swim
         _broadcaster = new Broadcaster(_context);
         _self = new Refutation(_context, _broadcaster);
         _rules = new MembershipRules(_context, _broadcaster, _self);
-        _prober = new Prober(_context, _broadcaster, _rules);
+        _heartbeats = new Heartbeats(_context);
+        _prober = new Prober(_context, _broadcaster, _rules, _heartbeats);
         _relay = new ProbeRelay(_context, _broadcaster);
         _rejoin = new Rejoin(_context, _broadcaster);
         _sync = new TableSync(_context, _rules);
@@ -121,7 +123,7 @@ public sealed class Swim
             return;
         }
 
-        Member? member = _context.Table.TryGet(id, out MemberEntry entry) ? entry.Member : null;
+        Member? member = _context.Table.Find(id);
         _context.Table.Remove(id, now);
         _rules.Forget(id);
         _prober.RoundTrips.Forget(id);
@@ -231,6 +233,10 @@ public sealed class Swim
                 _prober.Answered(from, ack.Sequence);
                 _relay.Answered(from, ack.Sequence);
                 _challenges.Answered(from, startNonce, source, ack.Sequence);
+                break;
+            case IHeartbeat heartbeat:
+                _heartbeats.Hear(from, startNonce);
+                _sync.Compare(from, source, heartbeat.TableHash);
                 break;
             case ProbeNack nack:
                 _prober.Nacked(from, nack.Sequence);
@@ -369,6 +375,7 @@ public sealed class Swim
         _challenges.Advance();
         AdvanceLeave();
         _prober.ProbeFreshSuspects();
+        _prober.FollowHeartbeats();
         PublishView();
         _broadcaster.Flush();
         NextWakeUp = Earliest();
@@ -426,7 +433,10 @@ public sealed class Swim
     {
         TimeSpan due = _prober.NextDue < _rejoin.NextDue ? _prober.NextDue : _rejoin.NextDue;
         ReadOnlySpan<TimeSpan?> others =
-            [_rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue, _leaveAgainAt, _leaveUntil, ViewDue()];
+        [
+            _rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue,
+            _heartbeats.NextDue, _leaveAgainAt, _leaveUntil, ViewDue(),
+        ];
         foreach (TimeSpan? other in others)
         {
             due = other < due ? other.Value : due;

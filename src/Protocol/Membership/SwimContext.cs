@@ -15,6 +15,7 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
         identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive)
     {
         Reach = Reach.Open,
+        UsesHeartbeats = true,
     });
 
     public Lag Lag { get; } = new();
@@ -48,6 +49,8 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     public void Raise(MembershipEvent happened) => _effects.Add(new SwimEffect.Raise(happened));
 
     public void Remember(RememberedPeer peer) => _effects.Add(new SwimEffect.Remember(peer.ToRow()));
+
+    public void Vouch(SwimEffect.Vouch vouch) => _effects.Add(vouch);
 
     public void ViewChanged() => _effects.Add(new SwimEffect.ViewChanged(Table.View));
 
@@ -104,6 +107,9 @@ public abstract record SwimEffect
 
     /// <summary>A row of bucket <see cref="RememberedPeer.Bucket"/>.</summary>
     public sealed record Remember(StoreWrite Row) : SwimEffect;
+
+    /// <summary>For the transport: until then, heartbeats and their answers carry this table hash.</summary>
+    public sealed record Vouch(ulong TableHash, TimeSpan Until) : SwimEffect;
 
     public sealed record Raise(MembershipEvent Event) : SwimEffect;
 

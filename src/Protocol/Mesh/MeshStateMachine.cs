@@ -105,6 +105,9 @@ public sealed class MeshStateMachine
     /// <summary>This node has completed a full sync with a peer.</summary>
     public bool IsSynced => _replicator.IsSynced;
 
+    /// <inheritdoc cref="Replicator.SharedRoot"/>
+    public ulong SharedRoot => _replicator.SharedRoot;
+
     /// <summary>Why this node no longer allocates or donates, if so (R9).</summary>
     public string? Quarantine => _echo.Quarantine;
 
@@ -249,6 +252,9 @@ public sealed class MeshStateMachine
 
         Finish();
     }
+
+    /// <inheritdoc cref="Replicator.Watched"/>
+    public void SetWatched(ImmutableSortedSet<NodeId> watched) => _replicator.Watched = watched;
 
     /// <summary>Takes the result of membership's clone check (R9). The next input acts on it.</summary>
     public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now, bool hasMoved = false)

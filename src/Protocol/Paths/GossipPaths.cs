@@ -131,6 +131,12 @@ public sealed class GossipPaths
         return true;
     }
 
+    /// <summary>Until then, heartbeats and their answers carry this hash of the member table.</summary>
+    public void Vouch(ulong tableHash, TimeSpan until) => _context.Vouched = (tableHash, until);
+
+    /// <summary>From now on, heartbeats carry this root hash; 0 for none.</summary>
+    public void Share(ulong rootHash) => _context.RootHash = rootHash;
+
     /// <inheritdoc cref="InboundCheck.MayJoin"/>
     public bool MayJoin(TimeSpan now, IPEndPoint contact)
     {
@@ -214,6 +220,7 @@ public sealed class GossipPaths
         LinkAck ack = new(probe.Sequence, Self.Address, source ?? probe.Own, _context.Inbound)
         {
             LacksRelay = !_context.IsOpen && _links.Relays.IsEmpty,
+            TableHash = probe.TableHash == 0 ? 0 : _context.TableHash,
         };
         if (source is not null && probe.KeepsOpen)
         {

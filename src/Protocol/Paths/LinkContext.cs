@@ -23,6 +23,15 @@ internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnd
     /// <inheritdoc cref="ProbeContext.Now"/>
     public TimeSpan Now { get => probes.Now; set => probes.Now = value; }
 
+    /// <summary>The hash of the member table, and until when membership vouches for it.</summary>
+    public (ulong Hash, TimeSpan Until) Vouched { get; set; }
+
+    /// <inheritdoc cref="IHeartbeat.TableHash"/>
+    public ulong TableHash => Now < Vouched.Until ? Vouched.Hash : 0;
+
+    /// <inheritdoc cref="LinkProbe.RootHash"/>
+    public ulong RootHash { get; set; }
+
     /// <summary>The other members that answer link probes.</summary>
     public IEnumerable<Member> Peers => Members.Values.Where(member => member is { Reach: not null, Status: not MemberStatus.Left } && member.Id != Self.Id);
 
@@ -36,8 +45,15 @@ internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnd
 
     /// <summary>Probes one address of a peer. The transport sends the datagram itself, so that no kernel call can hold it up.</summary>
     /// <param name="peer">Default for whichever host has the address.</param>
-    public void Probe(NodeId peer, IPEndPoint at, bool keepsOpen = false, bool wantsDialBack = false) =>
-        send(at, Begin(new(peer, ProbePath.Link, at.Address) { Port = at.Port }) with { KeepsOpen = keepsOpen, WantsDialBack = wantsDialBack });
+    public void Probe(
+        NodeId peer, IPEndPoint at, bool keepsOpen = false, bool wantsDialBack = false, bool isHeartbeat = false) =>
+        send(at, Begin(new(peer, ProbePath.Link, at.Address) { Port = at.Port }) with
+        {
+            KeepsOpen = keepsOpen,
+            WantsDialBack = wantsDialBack,
+            TableHash = isHeartbeat ? TableHash : 0,
+            RootHash = isHeartbeat ? RootHash : 0,
+        });
 
     /// <summary>Begins a <see cref="PathProbe"/> of a link.</summary>
     /// <returns>The datagram that carries it.</returns>

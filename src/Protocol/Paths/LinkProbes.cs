@@ -191,7 +191,7 @@ internal sealed class LinkProbes(LinkContext context, InboundCheck inbound, Acti
         {
             bool isCurrent = address.Equals(choice.Current?.Remote);
             bool keepsOpen = !context.IsOpen && (isCurrent ? IsKept(choice) : Relays.IsEmpty);
-            context.Probe(id, address, keepsOpen, wantsDialBack && isCurrent);
+            context.Probe(id, address, keepsOpen, wantsDialBack && isCurrent, isCurrent && Relays.Contains(id));
         }
 
         if (!context.IsOpen && choice is { Current.IsPlain: true, IsUsable: false })

@@ -15,6 +15,9 @@ public sealed class Replicator(
     /// <summary>How long a new node waits for the next piece of its initial sync before it asks another peer.</summary>
     private static readonly TimeSpan InitialSyncTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a round that heartbeats stand in for is run anyway: a relay's disk may be full.</summary>
+    private static readonly TimeSpan BypassInterval = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan RoutineDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>An owner's digest that its own push has overtaken looks like a loss, so the owner must report the same version for this long.</summary>
@@ -31,6 +34,7 @@ public sealed class Replicator(
 
     private TimeSpan _now = now;
     private TimeSpan _nextRound;
+    private TimeSpan _nextBypass;
     private LogDelta? _held;
     private TimeSpan _heldSince;
     private (NodeId By, TimeSpan Until) _initialSync;
@@ -52,6 +56,14 @@ public sealed class Replicator(
 
     public IReadOnlyList<NodeId> Peers { get; set; } = [];
 
+    /// <summary>The members, perhaps this node too, whose heartbeats bring their root hashes to their relays.</summary>
+    public ImmutableSortedSet<NodeId> Watched { get; set; } = [];
+
+    /// <summary>What this node's heartbeats carry; 0 while it needs the usual rounds.</summary>
+    public ulong SharedRoot => IsQuiet && settings.Sabotage != Sabotage.NoAntiEntropy ? replicas.RootHash : 0;
+
+    private bool IsQuiet => IsSynced && Watched.Contains(replicas.Own.Owner);
+
     /// <summary>A peer is sending the initial sync. Pulling from others meanwhile would fetch more copies, each as large as the mesh's state.</summary>
     private bool IsInInitialSync => !IsSynced && _isNewcomer == true && _now < _initialSync.Until + lag.Grace;
 
@@ -69,7 +81,13 @@ public sealed class Replicator(
         }
 
         _nextRound = now + settings.AntiEntropyInterval;
-        NodeId peer = Peers[random.Next(Peers.Count)];
+        IReadOnlyList<NodeId> peers = TakeRoundPeers();
+        if (peers.Count == 0)
+        {
+            return;
+        }
+
+        NodeId peer = peers[random.Next(peers.Count)];
         if (_isNewcomer == true && !IsSynced)
         {
             SyncWith(peer);
@@ -78,6 +96,23 @@ public sealed class Replicator(
         {
             outbox.Send(peer, new RootHash(replicas.RootHash));
         }
+    }
+
+    /// <summary>The peers that this round may ask.</summary>
+    private IReadOnlyList<NodeId> TakeRoundPeers()
+    {
+        if (!IsSynced || Watched.IsEmpty)
+        {
+            return Peers;
+        }
+
+        if (IsQuiet && _now >= _nextBypass)
+        {
+            _nextBypass = _now + BypassInterval;
+            return Peers;
+        }
+
+        return IsQuiet ? [] : [.. Peers.Where(peer => !Watched.Contains(peer))];
     }
 
     /// <summary>Whether the message is a question that its sender repeats, so that one which has waited long can be dropped.</summary>

@@ -43,6 +43,19 @@ public sealed class MembershipCodecTests
         Assert.Equal(request.Joiner.WireLength, MessageCodec.Encode(request).Length - 1);
     }
 
+    [Fact]
+    public void A_heartbeat_keeps_its_hashes()
+    {
+        IPEndPoint own = IPEndPoint.Parse("10.0.0.1:7947");
+        IWireMessage[] sent =
+        [
+            new LinkProbe(5, Samples.Bob, own) { TableHash = 1, RootHash = 2 },
+            new LinkAck(5, own, own, Inbound.Open) { TableHash = 3 },
+        ];
+
+        Assert.Equal(sent, sent.Select(message => MessageCodec.Decode(MessageCodec.Encode(message))));
+    }
+
     [Theory]
     [MemberData(nameof(Indexes))]
     public void A_message_that_ends_too_early_is_refused(int index)
@@ -54,10 +67,10 @@ public sealed class MembershipCodecTests
             BlockAsk ask => ask with { RecentlyReleased = false, Within = [] },
             IWireMessage message => message,
         });
-        if (Samples.All[index] is LinkAck)
+        if (Samples.All[index] is IHeartbeat)
         {
-            // Version 0.3.0 does not send the last byte.
-            bytes = bytes[..^1];
+            // Version 0.6.0 sends no hashes, and 0.3.0 not the last flag of an answer.
+            bytes = bytes[..^(Samples.All[index] is LinkAck ? 9 : 16)];
             Assert.Equal(Samples.All[index], MessageCodec.Decode(bytes));
         }
 

@@ -9,7 +9,12 @@ internal static class Samples
 
     public static MemberClaim Claim(MemberStatus status = MemberStatus.Alive, NodeId accuser = default, bool remembered = false) =>
         new(
-            new Member(Alice, "docker-node1", Here, new Incarnation(7, uint.MaxValue), ulong.MaxValue, status) { Admin = new(8, 9), Reach = new(Inbound.Translated, [Bob]) },
+            new Member(Alice, "docker-node1", Here, new Incarnation(7, uint.MaxValue), ulong.MaxValue, status)
+            {
+                Admin = new(8, 9),
+                Reach = new(Inbound.Translated, [Bob]),
+                UsesHeartbeats = true,
+            },
             accuser,
             remembered);
 

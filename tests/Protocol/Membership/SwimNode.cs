@@ -50,6 +50,9 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
     /// <summary>The view that the node's other actors have.</summary>
     public MembershipView? Published { get; private set; }
 
+    /// <summary>What the transport would last have been told.</summary>
+    public SwimEffect.Vouch? Vouched { get; private set; }
+
     public MemberStatus? StatusOf(SwimNode other) => View.Members.GetValueOrDefault(other.Id)?.Status;
 
     /// <summary>Makes this a copy of another machine's disk: the same id, at another address.</summary>
@@ -188,6 +191,9 @@ internal sealed class SwimNode(SwimCluster cluster, NodeId id, string name, IPEn
                 break;
             case SwimEffect.Remember remember:
                 Write(remember.Row);
+                break;
+            case SwimEffect.Vouch vouch:
+                Vouched = vouch;
                 break;
             case SwimEffect.Raise raise:
                 Events.Add(raise.Event);

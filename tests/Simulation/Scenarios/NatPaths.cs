@@ -96,12 +96,14 @@ internal static class NatPaths
     /// <summary>The measured host is alone behind its NAT. Of ten peers, two are open and one is behind a symmetric NAT.</summary>
     public static void IdleTraffic(int nodes, ulong seed, TextWriter output)
     {
-        Require(new(2, seed, Open, Cone(1)), host: 1, bytesMax: 2500);
-        Require(new(nodes, seed, [Open, Open, Cone(1), Symmetric(2), .. Enumerable.Range(3, nodes - 4).Select(site => Cone(site))]), host: 2, bytesMax: 3500);
+        Require(new(2, seed, Open, Cone(1)), host: 1, bytesMax: 350);
+        IEnumerable<Placement> others = Enumerable.Range(3, nodes - 4).Select(Cone);
+        Require(new(nodes, seed, [Open, Open, Cone(1), Symmetric(2), .. others]), host: 2, bytesMax: 1200);
 
         void Require(NatMesh mesh, int host, int bytesMax)
         {
-            const int Seconds = 120;
+            // A whole period of the rarest probe.
+            const int Seconds = 180;
             mesh.NewFlows().Run(1000, step: 100);
             mesh.Stage.Pass(60_000);
             long before = mesh.Hosts[host].Network.WireBytes;
@@ -110,6 +112,46 @@ internal static class NatPaths
             string text = $"an idle host behind NAT in a mesh of {mesh.Hosts.Count} sends and receives {rate} bytes a second";
             output.WriteLine(text);
             Stage.Require(rate <= bytesMax, "R26", text);
+        }
+    }
+
+    /// <summary>Hosts of a quiet mesh are killed at several points between two heartbeats.</summary>
+    public static void QuietDeaths(int nodes, ulong seed, TextWriter output)
+    {
+        NatMesh pair = new(2, seed, Open, Cone(1));
+        Require(pair, "the host behind NAT of a pair", () => [pair.Hosts[1]]);
+        Require(pair, "the open host of a pair", () => [pair.Hosts[0]]);
+        NatMesh mesh = new(nodes, seed, [Open, Open, Open, .. Enumerable.Range(1, nodes - 3).Select(Cone)]);
+        Host home = mesh.Hosts[3];
+        Require(mesh, "a host behind NAT", () => [home]);
+        Require(mesh, "an open host", () => [mesh.Hosts.First(host => !IsRelay(host))]);
+        Require(mesh, "a host and its relay", () => [home, mesh.Hosts.First(IsRelay)], secondsMax: 7);
+
+        bool IsRelay(Host host) => Stage.Members(home).Members[home.Id].Reach!.Relays.Contains(host.Id);
+
+        void Require(NatMesh mesh, string who, Func<Host[]> choose, double secondsMax = 5.2)
+        {
+            const int Rounds = 3;
+            List<double> times = [];
+            for (int round = 0; round < Rounds; round++)
+            {
+                mesh.Stage.Pass(30_000 + (round * 1000 / Rounds));
+                Host[] victims = choose();
+                Array.ForEach(victims, victim => victim.Crash());
+                times.Add(mesh.Stage.Until(TimeSpan.FromSeconds(60), () => FindUnaware(victims), 50).TotalSeconds);
+                Array.ForEach(victims, victim => victim.Start());
+            }
+
+            string text = string.Create(
+                CultureInfo.InvariantCulture,
+                $"the death of {who} is known to all in {times.Average():F1} s, and in {times.Max():F1} s at most");
+            output.WriteLine(text);
+            Stage.Require(times.Max() <= secondsMax, "R26", text);
+
+            string? FindUnaware(Host[] victims) => mesh.Hosts.Except(victims)
+                .Where(host => victims.Any(one => Stage.Members(host).Members[one.Id].Status != MemberStatus.Dead))
+                .Select(host => $"{host.Name} does not know of the death of {who}")
+                .FirstOrDefault();
         }
     }
 
