@@ -16,6 +16,9 @@ internal sealed class EngineGuard(NameTable first)
     private volatile string[]? _installed = NamesOf(first);
     private volatile TaskCompletionSource _updated = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Every check asks for the names, and a table changes far less often.</summary>
+    private volatile TableNames? _latest;
+
     /// <summary>Null if all queries may reach the resolver.</summary>
     public string[]? Installed => _installed;
 
@@ -36,7 +39,12 @@ internal sealed class EngineGuard(NameTable first)
     /// <returns>The installed array itself if nothing has changed.</returns>
     private string[]? Wanted(NameTable table)
     {
-        string[]? names = NamesOf(table);
+        if (_latest is not { } latest || !ReferenceEquals(latest.Table, table))
+        {
+            _latest = latest = new(table, NamesOf(table));
+        }
+
+        string[]? names = latest.Names;
         string[]? installed = _installed;
         return names is not null && installed?.SequenceEqual(names) == true ? installed : names;
     }
@@ -58,4 +66,6 @@ internal sealed class EngineGuard(NameTable first)
                 .Take(NamesMax),
         ];
     }
+
+    private sealed record TableNames(NameTable Table, string[]? Names);
 }

@@ -4,11 +4,17 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Actors.Dns;
 
 /// <summary>Derives the <see cref="LookupRules"/> of this host's containers from their egress lists.</summary>
-internal static class ContainerLookups
+internal sealed class ContainerLookups(LocalContainers all, ExitResolvers exits, bool isDryRun)
 {
+    /// <summary>The containers' names, by the names of their networks.</summary>
+    private readonly ILookup<string, string> _names = (
+        from container in all.All
+        from network in container.Networks
+        from name in ImmutableArray.Create(container.Name, container.Service)
+        select (Network: network.Name, Name: NameComparer.Fold(name))).ToLookup(one => one.Network, one => one.Name);
+
     /// <returns>Null if the container looks names up like one without a list.</returns>
-    public static LookupRules? RulesOf(
-        LocalContainer container, LocalContainers all, ExitResolvers exits, bool isDryRun)
+    public LookupRules? RulesOf(LocalContainer container)
     {
         if (!container.MayHaveList)
         {
@@ -30,17 +36,11 @@ internal static class ContainerLookups
 
         if (rules.GuardsEngine)
         {
-            return rules with { Neighbours = [.. NeighboursOf(container, all)] };
+            return rules with { Neighbours = [.. container.Networks.SelectMany(network => _names[network.Name])] };
         }
 
         return rules.HasNames || !LookupRules.AllowsAnyName(rules.List) ? rules : null;
     }
-
-    private static IEnumerable<string> NeighboursOf(LocalContainer container, LocalContainers all) =>
-        from other in all.All
-        where other.Networks.Any(network => container.Networks.Any(own => own.Name == network.Name))
-        from name in ImmutableArray.Create(other.Name, other.Service)
-        select NameComparer.Fold(name);
 }
 
 /// <summary>On the event stream: the <see cref="LookupRules.ExitServers"/> of containers, by their ids.</summary>

@@ -173,11 +173,12 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         ILookup<EndpointId, LocalContainer> listed = _containers.All.Where(one => one.MayHaveList)
             .SelectMany(one => one.Endpoints, (container, endpoint) => (container, endpoint))
             .ToLookup(pair => pair.endpoint, pair => pair.container);
+        ContainerLookups lookups = new(_containers, _exits, _isDryRun);
         foreach (Sandbox sandbox in _sandboxes.Values.Where(one => one.Endpoints.Count > 0).ToList())
         {
             LookupRules? former = sandbox.Lookups;
             sandbox.Lookups = sandbox.Endpoints.Keys.SelectMany(endpoint => listed[endpoint])
-                .Select(container => ContainerLookups.RulesOf(container, _containers, _exits, _isDryRun))
+                .Select(lookups.RulesOf)
                 .FirstOrDefault();
             if (sandbox.Lookups == former)
             {

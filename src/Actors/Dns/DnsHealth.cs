@@ -41,7 +41,7 @@ internal sealed class DnsHealth
 
     private static IEnumerable<Problem> ProblemsOf(EndpointView endpoint, Sandbox? sandbox, bool isRunning)
     {
-        string name = endpoint.Record.Name.Length > 0 ? endpoint.Record.Name : EndpointRecord.ShortId(endpoint.Record.ContainerId);
+        string name = endpoint.Name.Length > 0 ? endpoint.Name : EndpointRecord.ShortId(endpoint.Record.ContainerId);
         string? reason = sandbox?.Status.Error ?? sandbox?.State switch
         {
             SandboxState.Serving => null,

@@ -62,11 +62,11 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         _transit = transit;
         _backends = new(kernel);
         Receive<TransitState>(OnTransit);
-        Receive<Recheck>(_ => _backends.Starting.ForEach(Find));
+        Receive<Recheck>(_ => Find(_backends.Starting));
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<EngineEvent>(OnEngineEvent);
-        Receive<LocalContainers>(containers => _backends.Follow(containers).ForEach(Find));
-        Receive<Lookup>(lookup => OnLookup(lookup.Container));
+        Receive<LocalContainers>(containers => Find(_backends.Follow(containers)));
+        Receive<Lookup>(lookup => lookup.Containers.ForEach(OnLookup));
         Receive<GetIngressStatus>(_ => OnGetStatus());
         Receive<RefusalsEnded>(_ => _refusals = default);
         Receive<Acknowledged>(_ => { });
@@ -163,7 +163,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         (_followed, _services) = (view, services);
         if (hasChanged || pass != Pass.Change)
         {
-            _backends.Follow(view.Self, services, refreshesAll: pass == Pass.Periodic).ForEach(Find);
+            Find(_backends.Follow(view.Self, services, refreshesAll: pass == Pass.Periodic));
             Follow(pass);
         }
     }
@@ -219,7 +219,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
             && _backends.Has(happened.ContainerId))
         {
-            Find(happened.ContainerId);
+            Find([happened.ContainerId]);
         }
     }
 
@@ -243,7 +243,13 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     }
 
     /// <summary>A lookup may reconcile, which must not happen within a pass.</summary>
-    private void Find(string container) => Self.Tell(new Lookup(container));
+    private void Find(List<string> containers)
+    {
+        if (containers.Count > 0)
+        {
+            Self.Tell(new Lookup(containers));
+        }
+    }
 
     private void OnLookup(string container)
     {
@@ -326,5 +332,6 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
 
     private sealed record RefusalsEnded;
 
-    private sealed record Lookup(string Container);
+    /// <summary>One message for many containers, because the problems of all ports are derived after each.</summary>
+    private sealed record Lookup(List<string> Containers);
 }

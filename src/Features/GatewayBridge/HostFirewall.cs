@@ -127,7 +127,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         }
 
         DockerSide? docker = _docker;
-        ImmutableArray<string> senders = Senders(bridge);
+        IEnumerable<string> senders = Senders(bridge);
         EgressOutcome outcome = _probe.Run(bridge, senders);
         if (outcome == EgressOutcome.Dropped)
         {
@@ -143,9 +143,9 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
 
     private static string NamespaceOf(int process) => $"/proc/{process}/ns/net";
 
-    private ImmutableArray<string> Senders(string bridge) => bridge == DockerBridge
-        ? [.. (_docker?.Senders ?? []).Select(NamespaceOf)]
-        : [.. _leases.Read().Leases.Select(SenderOf).OfType<string>().Distinct()];
+    private IEnumerable<string> Senders(string bridge) => bridge == DockerBridge
+        ? (_docker?.Senders ?? []).Select(NamespaceOf)
+        : _leases.Enumerate().Select(SenderOf).OfType<string>().Distinct();
 
     private string? SenderOf(GatewayLease lease) => lease.Kind switch
     {

@@ -16,8 +16,7 @@ public sealed class LeaseDirectory(string path)
     {
         Block? subnet = null;
         ImmutableArray<GatewayLease>.Builder leases = ImmutableArray.CreateBuilder<GatewayLease>();
-        string[] files = Directory.Exists(path) ? Directory.GetFiles(path, "*" + Extension) : [];
-        foreach (string file in files.Order(StringComparer.Ordinal))
+        foreach (string file in Files())
         {
             if (TryRead(file) is ({ } lease, { } inside))
             {
@@ -28,6 +27,9 @@ public sealed class LeaseDirectory(string path)
 
         return new(subnet, leases.ToImmutable());
     }
+
+    /// <summary>Reads each lease only when the caller gets to it.</summary>
+    public IEnumerable<GatewayLease> Enumerate() => Files().Select(file => TryRead(file).Lease).OfType<GatewayLease>();
 
     /// <returns>Nulls if the endpoint has no lease.</returns>
     public (GatewayLease? Lease, Block? Subnet) Find(EndpointId endpoint) =>
@@ -67,15 +69,20 @@ public sealed class LeaseDirectory(string path)
 
     private string FileOf(EndpointId endpoint) => Path.Combine(path, endpoint + Extension);
 
-    private static (GatewayLease?, Block?) TryRead(string file)
+    private IEnumerable<string> Files() =>
+        Directory.Exists(path) ? Directory.GetFiles(path, "*" + Extension).Order(StringComparer.Ordinal) : [];
+
+    private static (GatewayLease? Lease, Block? Subnet) TryRead(string file)
     {
         try
         {
             LeaseFile? content = JsonSerializer.Deserialize(File.ReadAllText(file), LeaseJson.Default.LeaseFile);
             return content is not null && Block.TryParse(content.Subnet, out Block subnet) ? (FromFile(content), subnet) : (null, null);
         }
-        catch (Exception exception) when (exception is JsonException or FormatException or ArgumentException)
+        catch (Exception exception) when (exception is JsonException or FormatException or ArgumentException
+            or FileNotFoundException)
         {
+            // The gateway deletes the file of an ended container while others read it.
             return (null, null);
         }
     }

@@ -12,19 +12,29 @@ namespace MeshNet.Linux.Ingress;
 /// <exception cref="IOException">From every operation, when the kernel refuses.</exception>
 public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside, ImmutableArray<NatLink> translated)
 {
-    private readonly IReadOnlyList<InterfaceAddress> _hostAddresses = host.Addresses.List();
     private readonly IReadOnlyList<InterfaceAddress> _addresses = inside.Addresses.List();
     private readonly IReadOnlyList<Link> _links = inside.Links.List();
+
+    /// <summary>Read only where needed: to list addresses, the kernel walks all links of the host.</summary>
+    private IReadOnlyList<InterfaceAddress> HostAddresses => field ??= host.Addresses.List();
 
     /// <summary>
     /// A VPN in the container may have replaced its default route, but leaves a gateway bridge's veth.
     /// </summary>
     /// <returns>Null if the container's outbound traffic does not pass this host's namespace.</returns>
-    public ContainerEntry? Find(TransitAddresses family) => OutboundLinks(family)
-        .Concat(_links.Where(IsOnGatewayBridge))
-        .SelectMany(link => TranslatedOn(link, family).Concat(EntriesOn(link, family)))
-        .Concat(_links.SelectMany(link => TranslatedOn(link, family)))
-        .FirstOrDefault();
+    public ContainerEntry? Find(TransitAddresses family)
+    {
+        if (!_addresses.Any(own => own.Address.AddressFamily == family.Family && IsRoutable(own.Address)))
+        {
+            return null;
+        }
+
+        return OutboundLinks(family)
+            .Concat(_links.Where(IsOnGatewayBridge))
+            .SelectMany(link => TranslatedOn(link, family).Concat(EntriesOn(link, family)))
+            .Concat(_links.SelectMany(link => TranslatedOn(link, family)))
+            .FirstOrDefault();
+    }
 
     /// <summary>On a routed network, a container has routes to wide prefixes instead of a default route.</summary>
     public IEnumerable<Link> OutboundLinks(TransitAddresses family) =>
@@ -35,8 +45,10 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside,
 
     /// <summary>The addresses from which the container may call its own ingress ports.</summary>
     public IEnumerable<IPAddress> OwnAddresses() => _addresses.Select(own => own.Address)
-        .Where(address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
+        .Where(IsRoutable)
         .Take(IngressContainer.AddressesMax);
+
+    private static bool IsRoutable(IPAddress address) => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal;
 
     private IEnumerable<ContainerEntry> TranslatedOn(Link link, TransitAddresses family) =>
         from nat in translated
@@ -53,7 +65,7 @@ public sealed class ContainerEntries(RoutingNetlink host, RoutingNetlink inside,
             where own.LinkIndex == link.Index && own.Address.AddressFamily == family.Family
             where !own.Address.IsIPv6LinkLocal
             let address = new SubnetAddress(own.Address, own.PrefixLength)
-            from gateway in _hostAddresses
+            from gateway in HostAddresses
             where new SubnetAddress(gateway.Address, gateway.PrefixLength).Subnet == address.Subnet
             where gateway.LinkIndex == port?.MasterIndex || IsRoutedGateway(gateway)
             let veth = VethOf(port, link.Mac, own.Address, gateway.Address)

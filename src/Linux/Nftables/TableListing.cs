@@ -28,8 +28,9 @@ internal sealed record TableListing(
         List<AttributeTree> objects = List(NFT_GETOBJ);
         List<AttributeTree> sets = List(NFT_GETSET);
 
-        // The kernel counts a table's chains, sets, objects and flowtables in one number.
-        long chainCount = table[NFTA_TABLE_USE].Number - objects.Count - sets.Count;
+        // The kernel counts a table's chains, named sets, objects and flowtables in one number.
+        int namedSets = sets.Count(set => !SetLayout.Of(set).IsAnonymous);
+        long chainCount = table[NFTA_TABLE_USE].Number - objects.Count - namedSets;
         return new(
             table,
             FindChains(socket, name, rules, chainCount) ?? List(NFT_GETCHAIN),

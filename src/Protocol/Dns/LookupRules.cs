@@ -41,6 +41,11 @@ public sealed record LookupRules(EgressList List)
     /// <returns>The exit hosts, joined by '+', if all internet traffic leaves from one; else null.</returns>
     public static string? FindExits(EgressList list)
     {
+        if (list.Rules.All(rule => rule.Exits.Length == 0))
+        {
+            return null;
+        }
+
         // An entry with "internet" takes precedence over a name.
         bool hidesNames = list.Rules.Any(rule => rule is { Name: null, Subnet: null, Ports: null });
         EgressRule[] outward =

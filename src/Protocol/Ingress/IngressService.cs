@@ -117,11 +117,11 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
 /// <param name="Endpoint">One of its endpoints: a container may be on several networks.</param>
 public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, IngressPort Port)
 {
-    public (NodeId Host, string Id) Container => (Endpoint.Owner, Endpoint.Record.ContainerId);
+    public (NodeId Host, string Id) Container { get; } = (Endpoint.Owner, Endpoint.Record.ContainerId);
 
     public NodeId Host => Endpoint.Owner;
 
-    public bool IsHealthy => Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
+    public bool IsHealthy { get; } = Endpoint.Record.Health is EndpointHealth.None or EndpointHealth.Healthy;
 
     /// <summary>Its label names no place: the port opens on all hosts but <see cref="ClosedOn"/>, on no edge.</summary>
     public bool IsEverywhere => Port.Hosts is null;

@@ -24,6 +24,19 @@ public sealed class NftablesTableTests
     internal static Dictionary<string, ImmutableSortedSet<string>> Wanted =>
         new() { ["ports"] = ["eth0"], ["subnets"] = ["127.0.0.0/24"] };
 
+    /// <summary>With a wrong count, reading one container's table dumps the chains of all, or misses one.</summary>
+    [PrivilegedFact]
+    public void A_netdev_tables_chains_are_counted_without_its_anonymous_sets()
+    {
+        using TestNamespace host = new("nft");
+        host.Execute("nft", "table netdev t { chain used { tcp dport { 1, 9 } accept; }; chain empty { }; }");
+        using NftablesSocket socket = new(host.Namespace);
+
+        TableListing listing = TableListing.Read(socket, TableName.Parse("netdev t"), (_, _) => true)!;
+
+        Assert.Equal(2, listing.Chains.Count);
+    }
+
     [PrivilegedTheory]
     [InlineData("set s { type ipv6_addr; }", "fd00::1", "fe80::2")]
     [InlineData("set s { type ifname . ether_addr; }", "a . 02:00:00:00:00:01", "fifteen-letters . 0a:00:00:00:00:ff")]

@@ -114,7 +114,7 @@ internal sealed class ListedContainers(
         // A running container whose process was not found stays, so that a problem names it.
         bool IsOver(string id, Run run) => run.ProcessId == 0
             ? table.ById.GetValueOrDefault(id) is not { Running: true }
-            : (pass != Pass.Change || !onMesh.Contains(id)) && HasEnded(run);
+            : (pass == Pass.Periodic || !onMesh.Contains(id)) && HasEnded(run);
     }
 
     public LocalContainers AddTo(LocalContainers attached) => attached with
@@ -122,8 +122,8 @@ internal sealed class ListedContainers(
         All = [.. attached.All.Select(WithStart)],
         Unattached =
         [
-            .. from one in _byId
-               where one.Value.ProcessId is not null && !attached.All.Any(other => other.Id == one.Key)
+            .. from one in _byId.ExceptBy(attached.All.Select(container => container.Id), one => one.Key)
+               where one.Value.ProcessId is not null
                select Describe(one.Key, one.Value),
         ],
     };

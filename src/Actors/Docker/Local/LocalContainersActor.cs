@@ -39,6 +39,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private LocalContainers _current = LocalContainers.None;
     private IDisposable? _watch;
     private bool _hasChanged = true;
+
+    /// <summary>False from a listing that found no unknown link until the kernel's next event.</summary>
+    private bool _mayHaveUnknownLink = true;
     private string? _saveError;
     private uint _intervals;
 
@@ -190,9 +193,10 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             _stored.Add(container.Id, container.Labels);
         }
 
-        _stored.KeepOnly(id => listed.MayHave(id) || _endpoints.All.Any(one => one.ContainerId == id));
+        HashSet<string> attached = [.. _endpoints.All.Select(one => one.ContainerId)];
+        _stored.KeepOnly(id => listed.MayHave(id) || attached.Contains(id));
         _files.KeepOnly(id => LabelsOf(id) is null && (listed.MayHave(id) || MayBeRunning(id)));
-        Array.ForEach([.. listed.ById.Values.Where(one => one.Running)], Adopt);
+        Array.ForEach([.. listed.ById.Values.Where(one => one.Running && !attached.Contains(one.Id))], Adopt);
         _hasChanged |= !_current.Unattached.IsEmpty;
         Coalesce(Pass.Change);
     }
@@ -285,6 +289,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void OnLinkChanged()
     {
+        _mayHaveUnknownLink = true;
         if (IsUrgent || _withLists.IsAnySettling)
         {
             Coalesce(Pass.Change);
@@ -405,7 +410,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         IEnumerable<int> known = _endpoints.All.SelectMany(one => one.Links?.Links ?? []).Select(link => link.Index);
         try
         {
-            return _sandboxes.ListLinks().Except(known).Any();
+            _mayHaveUnknownLink = (_mayHaveUnknownLink || _watch is null) && _sandboxes.ListLinks().Except(known).Any();
+            return _mayHaveUnknownLink;
         }
         catch (IOException refusal)
         {

@@ -64,7 +64,7 @@ internal sealed class TrackedEndpoints
             EgressList? list = container.MayHaveList ? container.Egress : null;
             foreach (TrackedEndpoint endpoint in container.Endpoints.Select(Find).OfType<TrackedEndpoint>())
             {
-                string? summary = list is null ? null : ExposedHostRules.Summarize(list, endpoint.Network);
+                string? summary = list is null ? null : endpoint.SummaryOf(list);
                 if (summary != endpoint.ToldEgress)
                 {
                     changes.Add(new(endpoint.Id, summary));
@@ -114,6 +114,8 @@ internal sealed class TrackedEndpoints
 
 internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, NetworkRecord network)
 {
+    private (EgressList? List, string? Text) _summary;
+
     public EndpointId Id => id;
 
     public NetworkId NetworkId => networkId;
@@ -166,6 +168,17 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
 
     /// <summary>It admits nobody until its container's labels are known, which may have a policy.</summary>
     public bool IsClosed { get; set; }
+
+    /// <summary>Remembered, because a change of any container asks for the summaries of all.</summary>
+    public string? SummaryOf(EgressList list)
+    {
+        if (!ReferenceEquals(list, _summary.List))
+        {
+            _summary = (list, ExposedHostRules.Summarize(list, Network));
+        }
+
+        return _summary.Text;
+    }
 
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)
     {
