@@ -58,6 +58,10 @@ public sealed record StatusReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Admin { get; init; }
 
+    /// <summary>The network and the step of an import that is under way, or of its undoing; null if none is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Import { get; init; }
+
     /// <summary>The same as <see cref="Problems"/>, for programs.</summary>
     public ImmutableArray<ProblemDetail> ProblemDetails { get; init => field = value.IsDefault ? [] : value; } = [];
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Actor;
+using Akka.Event;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Cli;
@@ -29,6 +30,9 @@ public sealed record Feature(Func<HostResources, FeatureActor>? Open, params Imm
 {
     /// <summary>Adds the feature's commands to <c>meshnet</c>.</summary>
     public Action<RootCommand, CliContext>? Commands { get; init; }
+
+    /// <summary>Runs before the daemon is ready, and so at a boot before dockerd starts.</summary>
+    public Action<MeshNetSettings, ILoggingAdapter>? Prepare { get; init; }
 
     /// <summary>Runs while the daemon serves its API, in or out of a mesh, and ends by being cancelled.</summary>
     public Func<IMeshControl, ActorSystem, CancellationToken, Task>? Run { get; init; }

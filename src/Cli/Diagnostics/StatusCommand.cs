@@ -164,6 +164,11 @@ public static class StatusCommand
             Line("admin", isTerminal ? $"{admin} (the admin cluster serves --all, trace and the web page; containers do not need it)" : admin);
         }
 
+        if (status.Import is { } import)
+        {
+            Line("import", import);
+        }
+
         Line("docker", status.Docker);
         lines.Notices(status.NoticeDetails, hasProblems: !status.ProblemDetails.IsEmpty);
         lines.End();

@@ -33,6 +33,12 @@ public abstract record DaemonFeature
 /// <param name="Whom">Names the actor in the problem that a timeout raises.</param>
 public sealed record StatusQuestion(string Whom, Func<MeshNodeParts, IActorRef> Actor, object Question);
 
+/// <summary>A feature's service that adds to <c>meshnet status</c>, in or out of a mesh.</summary>
+public interface IStatusSource
+{
+    StatusReport AddTo(StatusReport status);
+}
+
 /// <summary>A feature's HTTP routes. One object serves all listeners, and is disposed of if it can be.</summary>
 public interface IFeatureRoutes
 {

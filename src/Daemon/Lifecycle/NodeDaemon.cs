@@ -90,6 +90,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             report = StatusReporter.ReportOutside(await _context.Adapters.Diagnostics.DescribeEngineAsync(cancellation).ConfigureAwait(false));
         }
 
+        report = _services.OfType<IStatusSource>().Aggregate(report, (status, source) => source.AddTo(status));
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
         ImmutableArray<Problem> shown = _health.Run(answers);
         return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })

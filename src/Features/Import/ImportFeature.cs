@@ -9,6 +9,7 @@ public static class ImportFeature
     {
         Service = mesh => new Imports(mesh.Settings),
         Routes = control => new ImportRoutes(control),
+        Prepare = (settings, log) => new Imports(settings).RepairDocker(log),
         Run = (control, system, stop) => control.Service<Imports>().RunAsync(system, stop),
     };
 }

@@ -5,6 +5,7 @@ using Docker.DotNet;
 using MeshNet.Actors.Health;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Daemon.Control;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Import.Bridges;
 using MeshNet.Hosting.Configuration;
@@ -24,7 +25,7 @@ public interface IImports
 /// Carries out conversions, one at a time, and recovers unfinished ones before it takes another. It is no actor of the
 /// mesh, because a host that leaves or is removed meanwhile must still get its bridge back.
 /// </summary>
-internal sealed class Imports(MeshNetSettings settings) : IImports
+internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSource
 {
     /// <limit of="Management" beyond="the oldest is forgotten">Imports whose progress the daemon keeps</limit>
     private const int AttemptsMax = 16;
@@ -61,6 +62,32 @@ internal sealed class Imports(MeshNetSettings settings) : IImports
         }
     }
 
+    public StatusReport AddTo(StatusReport status) => List() is [.., { IsDone: false } attempt]
+        ? status with { Import = $"{attempt.Network}: {attempt.Steps.LastOrDefault("planning")}" }
+        : status;
+
+    /// <summary>An interrupted conversion may have left Docker unable to start.</summary>
+    public void RepairDocker(ILoggingAdapter log)
+    {
+        // RunAsync reports a record that cannot be read.
+        if (FindUnfinished(out _) is not { FragileStore: [_, ..] path, Bridge: var bridge })
+        {
+            return;
+        }
+
+        try
+        {
+            if (NetworkStoreFile.RepairHalfRemoved(path, bridge.Id))
+            {
+                log.Info("import of {0}: repaired the half-removed bridge in {1}", bridge.Name, path);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            log.Info("import of {0}: {1} cannot be checked at the moment: {2}", bridge.Name, path, failure.Message);
+        }
+    }
+
     public async Task RunAsync(ActorSystem system, CancellationToken stop)
     {
         ProblemReporter problems = new(system);
@@ -74,6 +101,7 @@ internal sealed class Imports(MeshNetSettings settings) : IImports
             failure = null;
             if (isStuck)
             {
+                RepairDocker(system.Log);
                 await Task.Delay(s_retry, stop);
             }
 

@@ -20,6 +20,7 @@ using MeshNet.Daemon.Mesh;
 using MeshNet.Docker.Api;
 using MeshNet.Docker.Engine;
 using MeshNet.Docker.Plugin;
+using MeshNet.Features;
 using MeshNet.Features.Alerts;
 using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Configuration;
@@ -70,6 +71,11 @@ public static class DaemonHost
             foreach (string failureMessage in NeighbourLimits.Raise())
             {
                 system.Log.Warning("{0}", failureMessage);
+            }
+
+            foreach (Feature feature in FeatureList.All)
+            {
+                feature.Prepare?.Invoke(settings, system.Log);
             }
 
             EventJournal events = OpenJournal(settings, system);

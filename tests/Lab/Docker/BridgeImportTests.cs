@@ -88,7 +88,8 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
             docker run -d --name local --network host --stop-signal KILL lab httpd -f -p 8073 -h /etc
             """);
 
-        await Interrupt("stopping");
+        await Interrupt("waiting for container db");
+        Assert.Matches(@"import: +proxy: \w+", await Node1.Status());
         Assert.Contains("it is a mesh network already", (await Apply(Node1)).Output, StringComparison.Ordinal);
         _ = (await Node1.In("app", "curl", "-sfm2", "172.18.0.1:8073/passwd")).Output;
         _ = (await Node2.Exec("curl", "-sfm2", $"{Node1.Address}:8072/passwd")).Output;
@@ -220,13 +221,73 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         {
             _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon, "KILL"])).Output;
             await (cutsPower ? Reboot(Node1) : Lab.Script("start", ["1", LabHost.MeshNetDaemon]));
-            await Eventually.Prints(
-                "the bridge is back",
-                () => Node1.MeshNet(s_apply[..^1]),
-                plan => plan.Contains("becomes a mesh network"),
-                TimeSpan.FromMinutes(2));
+            await BridgeReturns();
             await Task.WhenAll(Sites(1).Take(2).Select(site => Reaches(Node1, site)));
         }
+    });
+
+    [LongFact]
+    public Task Docker_starts_after_a_power_cut_in_the_middle_of_the_bridges_removal() => Cleanly(async () =>
+    {
+        await SetUp(Node1, 1);
+
+        // Docker deletes the link after it has stored the network as half removed, and before it deletes that record.
+        await Sh(Node1, $"""
+            daemons=$(cat /run/lab/dockerd.pid /run/lab/meshnet.pid)
+            rm -f /tmp/links; mkfifo /tmp/links
+            ip monitor link >/tmp/links 2>&1 &
+            meshnet {string.Join(' ', s_apply)} >/dev/null 2>&1 </dev/null &
+            grep -q '^Deleted [0-9]*: br-' /tmp/links
+            kill -STOP $daemons
+            """);
+        await Reboot(Node1);
+
+        await BridgeReturns();
+        await Reaches(Node1, Sites(1)[0]);
+    });
+
+    [LongFact]
+    public Task A_chosen_MAC_address_stays_or_blocks_where_Docker_cannot_set_it_again() => Cleanly(async () =>
+    {
+        const string Mac = "02:11:22:33:44:55";
+        await Sh(Node1, "docker network create proxy");
+        await Node1.RunIdle("app", "--network", "proxy", "--mac-address", Mac, "--stop-signal", "KILL");
+        string release = (await Node1.Docker("version", "-f", "{{.Server.Version}}")).Output;
+        Version version = Version.Parse(string.Join('.', release.Split('.')[..2]));
+        if (version >= new Version(25, 0) && version < new Version(29, 3))
+        {
+            (await Apply(Node1)).Complains("nothing was changed", Mac);
+            return;
+        }
+
+        foreach (string[] flags in (string[][])[[], ["--undo"]])
+        {
+            _ = (await Apply(Node1, flags)).Output;
+            Assert.Equal(Mac, (await Node1.In("app", "cat", "/sys/class/net/eth0/address")).Output);
+            _ = (await Node1.Docker("restart", "app")).Output;
+            Assert.Equal(Mac, (await Node1.In("app", "cat", "/sys/class/net/eth0/address")).Output);
+        }
+    });
+
+    [LongFact]
+    public Task A_network_that_Compose_created_is_converted_once_the_file_calls_it_external() => Cleanly(async () =>
+    {
+        string site = Sites(1)[0];
+        await Write(Project.Replace("{external: true}", "{name: proxy}", StringComparison.Ordinal));
+        _ = (await Compose(Node1, site, "up -d")).Output;
+        (await Apply(Node1)).Complains("nothing was changed");
+
+        await Write(Project);
+        _ = (await Apply(Node1)).Output;
+
+        await Reaches(Node1, site);
+        _ = (await Compose(Node1, site, "down")).Output;
+        _ = (await Compose(Node1, site, "up -d")).Output;
+        await Reaches(Node1, site);
+        Assert.Contains("proxy", await Node1.Networks());
+
+        async Task Write(string file) =>
+            _ = (await Node1.Exec(Command.DefaultTimeout, ["sh", "-ec", "cat >/tmp/site.yml"], file)).Output;
     });
 
     private static string[] Sites(int host) =>
@@ -297,6 +358,12 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
 
     private Task<string> SecondHostIsTold() => Eventually.Prints(
         "the second host knows the mesh network", () => Node2.MeshNet(s_apply[..^1]), plan => plan.Contains("joins"));
+
+    private Task<string> BridgeReturns() => Eventually.Prints(
+        "the bridge is back",
+        () => Node1.MeshNet(s_apply[..^1]),
+        plan => plan.Contains("becomes a mesh network"),
+        TimeSpan.FromMinutes(2));
 
     private async Task Reboot(LabHost host)
     {

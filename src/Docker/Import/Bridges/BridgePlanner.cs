@@ -175,6 +175,7 @@ public sealed class BridgePlanner(
         record = record with
         {
             OwnsNetwork = joined is null,
+            FragileStore = host.FragileStore,
             Peers = [.. record.HostsWithBridge(_mesh).Union(JoinedNetwork.HostsOf(joined, _mesh))],
         };
         return new(findings.AddTo(plan), record)

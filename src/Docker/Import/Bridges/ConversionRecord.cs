@@ -30,6 +30,9 @@ public sealed record ConversionRecord(LocalNetwork Bridge, ImmutableArray<HostCo
     /// <summary>The flags that the conversion began with.</summary>
     public ConversionChoices Choices { get; init; } = ConversionChoices.None;
 
+    /// <inheritdoc cref="HostSurvey.FragileStore"/>
+    public string FragileStore { get; init => field = value ?? ""; } = "";
+
     [JsonIgnore]
     public bool IsUnfinished => Step.Length > 0;
 

@@ -16,6 +16,9 @@ public sealed record HostSurvey(
     /// <summary>This Docker drops a chosen MAC address when it reconnects a container.</summary>
     public bool ForgetsMacAddresses { get; init; }
 
+    /// <summary>The path of a <see cref="NetworkStoreFile"/> that a power cut can damage; otherwise empty.</summary>
+    public string FragileStore { get; init; } = "";
+
     /// <summary>The host's own TCP servers.</summary>
     public ImmutableArray<IPEndPoint> Servers { get; init; } = [];
 
