@@ -6,6 +6,11 @@ using MeshNet.Node.Commands;
 
 TokenOptions.HideFromProcessList(args);
 ParseResult asked = CommandTree.Create().Parse(args);
-return UsageErrors.Report(asked, Console.Error)
-    ? 1
+if (UsageErrors.Report(asked, Console.Error))
+{
+    return 1;
+}
+
+return ResetCommand.IsAsked(asked) || ImportCommand.MovesOverlay(asked)
+    ? await DetachedProcess.RunAsync(asked, args).ConfigureAwait(false)
     : await asked.InvokeAsync(NodeCommand.Invocation(asked)).ConfigureAwait(false);

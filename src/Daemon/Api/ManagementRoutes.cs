@@ -121,7 +121,14 @@ public static class ManagementRoutes
             .Describe("Creates a mesh and returns the command that adds another host");
         Post(routes, "/meshnet/join", RequestJson.Default.JoinCommand, """{"Token": "MNET1-…", "Address": "192.0.2.20"}""", control.JoinAsync)
             .Describe("Joins this host to a mesh");
-        Post(routes, "/meshnet/nodes/remove", RequestJson.Default.RemoveNodes, """{"Nodes": ["docker-node3"], "AssertOff": false}""", control.RemoveNodesAsync)
+
+        // The client may be connected through the host that it locks out.
+        Post(
+            routes,
+            "/meshnet/nodes/remove",
+            RequestJson.Default.RemoveNodes,
+            """{"Nodes": ["docker-node3"], "AssertOff": false}""",
+            (request, _) => control.RemoveNodesAsync(request, CancellationToken.None))
             .Describe("Removes hosts that are gone for good");
         Post(routes, "/meshnet/log-level", RequestJson.Default.LogLevelRequest, """{"Level": "debug"}""", (request, _) => Task.FromResult(control.SetLogLevel(request.Level)))
             .Describe("Changes the log level");
@@ -137,12 +144,12 @@ public static class ManagementRoutes
         Post(routes, "/meshnet/detach", control.DetachLabelledAsync)
             .Describe("Detaches this host's labelled containers until the daemon restarts, so that the host can leave");
 
-        // A leave cannot be undone, so it goes on if its client's terminal is lost.
+        // A leave or a rejoin cannot be undone, so it goes on if its client's terminal is lost.
         Post(routes, "/meshnet/leave", _ => control.LeaveAsync(CancellationToken.None))
             .Describe("Takes this host out of its mesh");
-        Post(routes, "/meshnet/rejoin", cancellation => control.RejoinAsync(RejoinKind.Confirmed, cancellation))
+        Post(routes, "/meshnet/rejoin", _ => control.RejoinAsync(RejoinKind.Confirmed, CancellationToken.None))
             .Describe("Lets a restored host take over from its former id, which is asserted off");
-        Post(routes, "/meshnet/rejoin/clone", cancellation => control.RejoinAsync(RejoinKind.Clone, cancellation))
+        Post(routes, "/meshnet/rejoin/clone", _ => control.RejoinAsync(RejoinKind.Clone, CancellationToken.None))
             .Describe("Makes a clone a host of its own");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
         Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");

@@ -18,6 +18,7 @@ public sealed class MeshDeparture(
     private static readonly TimeSpan TimeToAbort = TimeSpan.FromSeconds(10);
 
     /// <summary>A failure is printed with its remedy, and the reset goes on.</summary>
+    /// <param name="cancellation">Counts only until the first container is disconnected.</param>
     public async Task RunAsync(CancellationToken cancellation)
     {
         using Process? started = DaemonProcess.IsRunning(settings.StateDirectory) ? null : DaemonProcess.Start(daemonArguments);
@@ -33,8 +34,9 @@ public sealed class MeshDeparture(
                 },
                 cancellation).ConfigureAwait(false);
             EndpointRow[] local = [.. own.Where(endpoint => endpoint.Node == status!.Node)];
-            await ReleaseAsync(daemon, local, cancellation).ConfigureAwait(false);
-            Answer left = await RetryAsync(limit => LeaveAsync(daemon, limit), cancellation).ConfigureAwait(false);
+            await WarnAsync(local, cancellation).ConfigureAwait(false);
+            await ReleaseAsync(daemon, local).ConfigureAwait(false);
+            Answer left = await RetryAsync(limit => LeaveAsync(daemon, limit), CancellationToken.None);
 
             // The further lines are about networks that the reset removes.
             output.WriteLine(left.Message.Split('\n')[0]);
@@ -107,7 +109,7 @@ public sealed class MeshDeparture(
         }
     }
 
-    private async Task ReleaseAsync(DaemonClient daemon, EndpointRow[] own, CancellationToken cancellation)
+    private async Task WarnAsync(EndpointRow[] own, CancellationToken cancellation)
     {
         string[] containers = [.. own.Where(endpoint => endpoint is { IsHost: false, IsClient: false }).Select(endpoint => endpoint.Name).Distinct().Order(StringComparer.Ordinal)];
         if (containers.Length > 0)
@@ -119,7 +121,11 @@ public sealed class MeshDeparture(
                 await Task.Delay(TimeToAbort, cancellation).ConfigureAwait(false);
             }
         }
+    }
 
+    private async Task ReleaseAsync(DaemonClient daemon, EndpointRow[] own)
+    {
+        CancellationToken cancellation = CancellationToken.None;
         foreach (string line in await networks.DisconnectAsync(cancellation).ConfigureAwait(false))
         {
             output.WriteLine(line);

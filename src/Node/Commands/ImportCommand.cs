@@ -89,6 +89,12 @@ public sealed class ImportCommand
 
     public static Command Create(CliContext context) => new ImportCommand(context)._command;
 
+    /// <summary>A bridge is left to the daemon.</summary>
+    public static bool MovesOverlay(ParseResult parsed) =>
+        parsed is { CommandResult.Command.Name: "import", Errors: [] }
+        && parsed.GetValue<bool>("--apply")
+        && parsed.GetValue<string>("--from") != Bridge;
+
     private static void Refuse(ParseResult parsed, string reason, params Option[] options)
     {
         if (FirstGiven(parsed, options) is { } flag)
@@ -156,7 +162,7 @@ public sealed class ImportCommand
             output.WriteLine(plan.Steps[done].Command);
             if (apply)
             {
-                await StepAsync(engine, plan, done, cancellation).ConfigureAwait(false);
+                await StepAsync(engine, plan, done).ConfigureAwait(false);
             }
         }
 
@@ -176,11 +182,12 @@ public sealed class ImportCommand
         }
     }
 
-    private static async Task StepAsync(EngineAdapter engine, ImportPlan plan, int done, CancellationToken cancellation)
+    /// <summary>Once the first step has begun, only a failure keeps the others from following.</summary>
+    private static async Task StepAsync(EngineAdapter engine, ImportPlan plan, int done)
     {
         try
         {
-            await plan.Steps[done].RunAsync(engine, cancellation).ConfigureAwait(false);
+            await plan.Steps[done].RunAsync(engine, CancellationToken.None).ConfigureAwait(false);
         }
         catch (EngineException failure)
         {

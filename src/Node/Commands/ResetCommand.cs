@@ -15,6 +15,8 @@ namespace MeshNet.Node.Commands;
 /// <summary><c>meshnet reset</c>: removes everything that MeshNet made on this host, and nothing else.</summary>
 public static class ResetCommand
 {
+    public static bool IsAsked(ParseResult parsed) => parsed.CommandResult.Command.Name == "reset";
+
     public static Command Create()
     {
         Option<bool> force = new("--force") { Description = "Reset even a member of a mesh, and even while containers use its networks" };
@@ -50,7 +52,19 @@ public static class ResetCommand
         {
             await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation).ConfigureAwait(false);
         }
+        else
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
 
+        await RemoveAllAsync(settings, engine, networks, output);
+    }
+
+    /// <summary>Cannot be interrupted, because half a reset leaves a host that nobody may be able to reach.</summary>
+    private static async Task RemoveAllAsync(
+        MeshNetSettings settings, EngineAdapter engine, EngineNetworks networks, TextWriter output)
+    {
+        CancellationToken cancellation = CancellationToken.None;
         if (SystemdUnits.Stop(settings.PluginSocket) is { } stopped)
         {
             output.WriteLine(stopped);

@@ -16,7 +16,8 @@ public sealed class ResetTests : IAsyncLifetime
     public async Task A_reset_takes_everything_of_ours_and_nothing_of_others()
     {
         await MakeTheirs();
-        _ = (await Host.MeshNet("reset", "--force")).Output;
+        await LostTerminal.During(Host, "meshnet reset --force", "stopped the daemon", "KILL");
+        await LostTerminal.AwaitEnd(Host, "meshnet reset --force");
         string clean = await Everything();
         Assert.Contains("meshnetwork", clean);
 
@@ -42,6 +43,23 @@ public sealed class ResetTests : IAsyncLifetime
 
         string again = (await Host.MeshNet("reset")).Output;
         Assert.DoesNotContain("removed", again);
+    }
+
+    [LongTheory]
+    [InlineData("HUP")]
+    [InlineData("INT")]
+    [InlineData("TERM")]
+    [InlineData("KILL")]
+    public async Task A_reset_that_has_begun_to_disconnect_containers_is_finished(string signal)
+    {
+        _ = (await Host.CreateNetwork("demo")).Output;
+        await Host.RunIdle("vpn", "--network", "demo");
+
+        await LostTerminal.During(Host, "meshnet reset --leave", "disconnected vpn", signal);
+        await LostTerminal.AwaitEnd(Host, "meshnet reset --leave");
+
+        Assert.DoesNotContain("meshnet", (await Host.Exec("sh", "-c", "nft list tables; docker network ls")).Output);
+        Assert.DoesNotContain("removed", (await Host.MeshNet("reset")).Output);
     }
 
     /// <summary>Objects of other owners, some of them named much as ours are.</summary>

@@ -37,7 +37,12 @@ public sealed class ImportTests(DockerLab lab) : LabTest(lab)
             await swarm.End();
         }
 
-        await OnBoth("import", "--from", "mesh", "demo-mesh", "--apply");
+        const string Rename = "meshnet import --from mesh demo-mesh --apply";
+        await LostTerminal.During(Node1, Rename, "docker network create", "KILL");
+        await LostTerminal.AwaitEnd(Node1, Rename);
+        _ = await Node1.AddressOf("web", "demo");
+        await Eventually.Becomes("the other host has it", Node2.Networks, networks => networks.Contains("demo"));
+        _ = (await Node2.Exec(Rename.Split(' '))).Output;
         await OnBoth("import", "--from", "mesh", "demo-mesh", "--disconnect", "--apply");
         _ = (await Node1.Docker("network", "rm", "demo-mesh")).Output;
         await ReachEachOther("on a network that has the old name again");
