@@ -16,6 +16,9 @@ public sealed record Figures(ActorAnswers? Told, AdminStatus? Admin, StatusRepor
     /// <summary>The path to each other host whose path is known. Only a scrape collects them.</summary>
     public ImmutableArray<(Member Peer, PathSummary Path)> Paths { get; init; } = [];
 
+    /// <summary>The reader may not learn which names containers looked up, and whom they called.</summary>
+    public bool WithholdsPrivate { get; init; }
+
     public Figures With(PathAnswers paths) => Told is not { View: { } view, Members: { } members } ? this : this with
     {
         Paths =

@@ -17,7 +17,7 @@ internal sealed class Exporter : IDisposable
     private static readonly string[] s_ofRuntime =
         ["dotnet.process.memory.working_set", "dotnet.process.cpu.time", "dotnet.gc.last_collection.heap.size", "dotnet.gc.pause.time"];
 
-    private readonly Meter _meter = new(Latencies.MeterName);
+    private readonly Meter _meter;
     private readonly FigureReader _read;
     private readonly MeterProvider _provider;
     private readonly RequestDelegate _serve;
@@ -26,6 +26,7 @@ internal sealed class Exporter : IDisposable
     /// <param name="latest">Returns the daemon's latest statistics.</param>
     public Exporter(IApplicationBuilder application, IEnumerable<DaemonFeature> features, Func<Figures> latest)
     {
+        _meter = new(new MeterOptions(Latencies.MeterName) { Scope = this });
         _read = new(_meter, latest);
         Instruments.Observe(_read);
         foreach (DaemonFeature feature in features)
@@ -56,8 +57,11 @@ internal sealed class Exporter : IDisposable
         _meter.Dispose();
     }
 
-    private MetricStreamConfiguration View(Instrument instrument) =>
-        instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name)
+    private bool IsUnwanted(Instrument instrument) => instrument.Meter.Scope is Exporter owner
+        ? owner != this
+        : instrument.Meter.Name == RuntimeMeter && !s_ofRuntime.Contains(instrument.Name);
+
+    private MetricStreamConfiguration View(Instrument instrument) => IsUnwanted(instrument)
         ? MetricStreamConfiguration.Drop
         : new() { CardinalityLimit = _read.SeriesMaxOf(instrument.Name) };
 }

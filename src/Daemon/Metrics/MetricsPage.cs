@@ -12,8 +12,11 @@ namespace MeshNet.Daemon.Metrics;
 internal sealed class MetricsPage(IMeshControl control) : IDisposable
 {
     private readonly Lock _gate = new();
+
+    /// <summary>By whether private records are withheld. An exporter remembers series, so readers share none.</summary>
+    private readonly Dictionary<bool, Exporter> _exporters = [];
+
     private volatile Figures? _latest;
-    private volatile Exporter? _exporter;
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -21,7 +24,13 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
         routes.MapGet("/metrics", serve).Returns<string>("text/plain").Describe("Prometheus metrics");
     }
 
-    public void Dispose() => _exporter?.Dispose();
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            Array.ForEach([.. _exporters.Values], exporter => exporter.Dispose());
+        }
+    }
 
     private async Task ServeAsync(HttpContext context, IEndpointRouteBuilder routes)
     {
@@ -32,14 +41,17 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
 
         Task<PathAnswers> paths = control.KnownPathsAsync(context.RequestAborted);
         _latest = (await control.FiguresAsync(context.RequestAborted).ConfigureAwait(false)).With(await paths.ConfigureAwait(false));
-        await Load(routes).ServeAsync(context).ConfigureAwait(false);
+        await Load(routes, PrivateRecords.AreWithheld(context)).ServeAsync(context).ConfigureAwait(false);
     }
 
-    private Exporter Load(IEndpointRouteBuilder routes)
+    private Exporter Load(IEndpointRouteBuilder routes, bool withholds)
     {
         lock (_gate)
         {
-            return _exporter ??= new Exporter(routes.CreateApplicationBuilder(), control.Features, () => _latest!);
+            return _exporters[withholds] = _exporters.GetValueOrDefault(withholds)
+                ?? new(routes.CreateApplicationBuilder(), control.Features, Latest);
         }
+
+        Figures Latest() => _latest! with { WithholdsPrivate = withholds };
     }
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
 using MeshNet.Cli.Policy;
@@ -20,6 +22,8 @@ public static class PolicyFeature
 
     private const string Refused = "meshnet.egress.refused_packets";
 
+    private static readonly byte[] s_pseudonymKey = RandomNumberGenerator.GetBytes(32);
+
     private static FeatureActor Open(HostResources host) =>
         ConnectionsActor.Feature(new PolicyCounters(host.Overlays), host.Settings.Driver.IsPolicyDryRun);
 
@@ -28,7 +32,8 @@ public static class PolicyFeature
         read.AllowSeries(FigureReader.PeerSeriesMax, Refused);
         read.Counter(
             Refused,
-            "Packets that a container's egress list refused. A series ends an hour after its last packet.",
+            "Packets that a container's egress list refused. A series ends an hour after its last packet. Without a "
+                + "credential, the destination is a pseudonym.",
             ReadRefused);
     }
 
@@ -40,7 +45,13 @@ public static class PolicyFeature
             .SelectMany(same => same.Take(PolicyReport.RefusalsMax));
         return Values.Of(refusals, one => new()
         {
-            { one.Count, "container", one.Owner.Name, "destination", one.Peer, "port", one.What },
+            { one.Count, "container", one.Owner.Name, "destination", Destination(one), "port", one.What },
         });
+
+        string Destination(ConnectionRecord one) => now.WithholdsPrivate ? PseudonymOf(one.Peer) : one.Peer;
     }
+
+    /// <summary>Each destination keeps a series of its own: a sum would fall when one ends, as after a reset.</summary>
+    private static string PseudonymOf(string peer) =>
+        $"hidden-{Convert.ToHexStringLower(HMACSHA256.HashData(s_pseudonymKey, Encoding.UTF8.GetBytes(peer)), 0, 4)}";
 }

@@ -42,6 +42,14 @@ public sealed class LookupTests(LookupTests.Sites sites) : NatTest(sites), IClas
         await CheckLookups();
         await Shows("meshnet policy ls | grep closed", "lookup of secret");
         await Shows("meshnet status || true", $"--label 'meshnet.egress={Outside} udp/53'");
+        await Shows("curl -s --unix-socket /run/meshnet/meshnet.sock localhost/metrics", "destination=\"secret");
+        string open = await Shell("""
+            for path in metrics meshnet/status meshnet/survey/problems 'meshnet/events?since=1d'; do
+              curl -s -m 1 127.0.0.1:8558/$path || true
+            done
+            """);
+        Assert.Contains("destination=\"hidden-", open, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"secret[-.\d]", open);
         await Shows("! meshnet policy explain closed outside.example:80 2>&1", "may not look the name up");
         await Shows("! meshnet trace closed outside.example:80 2>&1", "egress-denied");
 
