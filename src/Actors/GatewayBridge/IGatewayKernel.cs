@@ -15,6 +15,8 @@ public interface IGatewayKernel : IBlockingAdapter
     /// <param name="except">A gateway whose default route does not count, since it is ours.</param>
     bool HasDefaultRoute(int processId, uint? except);
 
+    bool IsForwardingIpv6();
+
     /// <summary>Whether IPv6 forwarding is off, and the host has an IPv6 uplink that would outlast it.</summary>
     bool CanEnableIpv6Forwarding();
 

@@ -15,6 +15,9 @@ public interface IInterfaceReader : IBlockingAdapter
 
     /// <summary>Whether the host has an IPv6 route to the internet, and the container has none.</summary>
     bool LacksIpv6Route(int processId);
+
+    /// <summary>Whether the host has an IPv6 route to the internet, and forwards nothing there.</summary>
+    bool LacksIpv6Forwarding();
 }
 
 /// <summary>Reports what works on Docker's bridge, and fails because of how many interfaces a container has.</summary>
@@ -75,13 +78,13 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
             return [];
         }
 
-        if (container.Networks.FirstOrDefault(network => network.HasNatGateway) is { } single)
-        {
-            return [.. UnlistedPorts.NoticesOf(details, single.Name)];
-        }
-
         try
         {
+            if (container.Networks.FirstOrDefault(network => network.HasNatGateway) is { } single)
+            {
+                return [.. UnlistedPorts.NoticesOf(details, single.Name), .. UnforwardedIpv6(container)];
+            }
+
             Readings known = _readings.GetValueOrDefault(container.ProcessId!.Value);
             Problem[] unreached = known.NeedsReading ? [.. UnreachedPorts(container, details)] : [];
             _readings[container.ProcessId.Value] = new(known.Passes + 1, HasUnreachedPort: unreached.Length > 0);
@@ -110,6 +113,11 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
         from network in container.Networks
         where network is { Ipv6: not null, Internal: false } && _reader.LacksIpv6Route(container.ProcessId!.Value)
         select GatewayProblems.Ipv6Confined.Raise(network.Name, network.Name);
+
+    private IEnumerable<Problem> UnforwardedIpv6(LocalContainer container) =>
+        from network in container.Networks
+        where network is { Ipv6: not null, HasNatGateway: true } && _reader.LacksIpv6Forwarding()
+        select GatewayProblems.Ipv6NotForwarded.Raise(network.Name, network.Name);
 
     private readonly record struct Readings(int Passes, bool HasUnreachedPort)
     {

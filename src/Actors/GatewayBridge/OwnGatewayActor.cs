@@ -86,6 +86,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         {
             Ipv6 = _settings.OwnIpv6Subnet ?? (needsIpv6 ? s_automaticIpv6 : null),
             IsIpv6Automatic = _settings.OwnIpv6Subnet is null,
+            IsIpv6Proxied = needsIpv6 && !_kernel.IsForwardingIpv6(),
         };
     }
 

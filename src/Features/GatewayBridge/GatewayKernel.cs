@@ -76,6 +76,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
         }
     }
 
+    public bool IsForwardingIpv6() => GatewaySwitches.IsForwardingIpv6(_host.Namespace);
+
     public bool CanEnableIpv6Forwarding() => GatewaySwitches.CanEnableIpv6Forwarding(_host.Netlink);
 
     public string? PortError(PublishedPort port) => hostPorts.FindRefusal(port);
@@ -261,11 +263,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
             result.TryEdit(KernelObject.Rules, name, () => Table(name, body).Ensure(sets(plan)));
     }
 
-    /// <summary>
-    /// On a host without an IPv6 uplink, a network has IPv6 only for the traffic between its containers.
-    /// </summary>
-    private bool NeedsIpv6Forwarding(GatewayPlan plan) =>
-        plan.Ipv6 is not null && (!plan.IsIpv6Automatic || GatewaySwitches.HasIpv6Uplink(_host.Netlink));
+    /// <summary>Without the setting, it is no fault to have no more outbound IPv6 than a bridge.</summary>
+    private static bool NeedsIpv6Forwarding(GatewayPlan plan) => plan is { Ipv6: not null, IsIpv6Automatic: false };
 
     /// <summary>Docker's bridges can be given such names too, but they carry no default route and have only veths as ports.</summary>
     private IEnumerable<string> Uplinks()

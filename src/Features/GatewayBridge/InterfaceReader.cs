@@ -11,6 +11,9 @@ internal sealed class InterfaceReader(GatewayHost host) : IInterfaceReader
     public ImmutableArray<IPEndPoint> Listeners(int processId, string protocol) =>
         ListeningSockets.Of(processId, protocol);
 
+    public bool LacksIpv6Forwarding() =>
+        !GatewaySwitches.IsForwardingIpv6(host.Namespace) && GatewaySwitches.HasIpv6Uplink(host.Netlink);
+
     public bool LacksIpv6Route(int processId)
     {
         using ContainerSide container = ContainerSide.Open(processId);

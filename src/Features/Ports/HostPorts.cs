@@ -106,6 +106,7 @@ public sealed class HostPorts : IDisposable
         {
             _flows.DeleteProxyReplies(_sockets.IngressPorts(range => range.Protocol == "udp"));
             _flows.Follow(_flows.Table.WithIngress(routes, IngressAddresses));
+            _flows.DeleteHiddenCalls(routes);
             if (wereRulesRepaired)
             {
                 _flows.RecheckIngress();
@@ -125,7 +126,8 @@ public sealed class HostPorts : IDisposable
     /// <summary>As with docker-proxy, a <c>-p</c> also takes IPv6 clients for a container without IPv6.</summary>
     private static IEnumerable<(PortSocket, IngressRoute)> SocketsOf(GatewayLease lease) =>
         from port in lease.Ports.Where(one => one.Protocol != "sctp").Take(PublishedMax)
-        let address = port.HostAddress ?? (lease.Kind is EndpointLease ? null : IPAddress.Any)
+        let takesIpv6 = lease.Kind is EndpointLease or LabelLease { Nat.Ipv6Address: not null }
+        let address = port.HostAddress ?? (takesIpv6 ? null : IPAddress.Any)
         let target = new IngressTarget(Ipv4.ToAddress(lease.Address), port.ContainerPort, Members: 1, IsHere: true)
         select (
             new PortSocket(PortUse.Published, port.OnHost, address, port.HostPort),

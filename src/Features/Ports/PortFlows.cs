@@ -1,6 +1,7 @@
 using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Ingress;
+using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Ports;
 
 namespace MeshNet.Features.Ports;
@@ -84,6 +85,46 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
 
         bool HasDnat(ConntrackEntry reply) => Table.OwnerOf("udp", reply.Source, reply.SourcePort) is { } owner
             && owner.Responders.Any(address => address.AddressFamily == reply.Source.AddressFamily);
+    }
+
+    /// <summary>
+    /// Linux sees no clash between a server's call and a later flow of the same peer in another host's zone. That flow
+    /// takes all that the server sends, while the call's entry still takes what the peer sends to the server's
+    /// <c>-p</c>. Without that entry, the peer gets a flow of its own there.
+    /// </summary>
+    public void DeleteHiddenCalls(ImmutableArray<IngressRoute> routes)
+    {
+        HashSet<ushort> ports = [.. routes.SelectMany(ServerPortsOf)];
+        if (ports.Count > 0)
+        {
+            // A published port has a socket, and a call keeps its port. This spares most hosts the listing of flows.
+            ports.IntersectWith(ListeningSockets.Of(host.Namespace, "udp").Select(socket => (ushort)socket.Port));
+            ports.RemoveWhere(port => Table.OwnerOf("udp", null, port) is { Use: PortUse.Ingress });
+        }
+
+        if (ports.Count == 0)
+        {
+            return;
+        }
+
+        using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
+        IReadOnlyList<ConntrackEntry> all = flows.List(IsOfServer, AddressFamily.Unspecified, BothPorts);
+        HashSet<(IPAddress, ushort, IPAddress, ushort)> replies =
+            [.. all.Select(one => (one.Responder, one.ResponderPort, one.TranslatedSource, one.TranslatedSourcePort))];
+        flows.Delete(
+            from call in all
+            where ports.Contains(call.SourcePort)
+            where replies.Contains((call.Source, call.SourcePort, call.Destination, call.Port))
+            select call with { Tuple = call.ReplyTuple });
+
+        bool IsOfServer(byte protocol, ushort port) => protocol == (byte)ProtocolType.Udp
+            && (ports.Contains(port) || routes.Any(route => route.Ports.Contains("udp", port)));
+
+        static IEnumerable<ushort> ServerPortsOf(IngressRoute route) =>
+            from target in route.AllTargets
+            where target.IsHere && route.Protocol == "udp" && !RangeRules.IsLarge(route)
+            from further in Enumerable.Range(0, route.Further + 1)
+            select (ushort)(target.Port + further);
     }
 
     /// <summary>

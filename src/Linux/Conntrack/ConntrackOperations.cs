@@ -148,6 +148,7 @@ public sealed class ConntrackOperations : IDisposable
         }
 
         ImmutableArray<byte> tuple = [];
+        ImmutableArray<byte> replyTuple = [];
         ImmutableArray<byte> id = [];
         ImmutableArray<byte> zone = [];
         ImmutableArray<byte> timeout = [];
@@ -158,6 +159,7 @@ public sealed class ConntrackOperations : IDisposable
             switch (attribute.Type)
             {
                 case CTA_TUPLE_ORIG: tuple = [.. attribute.Data]; break;
+                case CTA_TUPLE_REPLY: replyTuple = [.. attribute.Data]; break;
                 case CTA_ID: id = [.. attribute.Data]; break;
                 case CTA_ZONE: zone = [.. attribute.Data]; break;
                 case CTA_TIMEOUT: timeout = [.. attribute.Data]; break;
@@ -182,6 +184,7 @@ public sealed class ConntrackOperations : IDisposable
             IsAnswered = isAnswered,
             Timeout = timeout,
             Mark = mark,
+            ReplyTuple = replyTuple,
         };
         return true;
     }
@@ -276,6 +279,9 @@ public sealed record ConntrackEntry(
     internal ImmutableArray<byte> Timeout { get; init; } = [];
 
     internal ImmutableArray<byte> Mark { get; init; } = [];
+
+    /// <summary>In place of <see cref="Tuple"/>, it finds an entry whose first direction another one hides.</summary>
+    public ImmutableArray<byte> ReplyTuple { get; init; } = [];
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"to {Destination}:{Port}, protocol {Protocol}");
 }

@@ -43,7 +43,7 @@ public static class OwnGatewayRules
         Elements(Ipv4Of(plan), [.. plan.Leases.Values]);
 
     public static Dictionary<string, ImmutableSortedSet<string>> Ipv6Elements(GatewayPlan plan) =>
-        Elements(Ipv6Of(plan), [.. plan.Leases.Values.Where(plan.HasIpv6)]);
+        Elements(Ipv6Of(plan), plan.IsIpv6Proxied ? [] : [.. plan.Leases.Values.Where(plan.HasIpv6)]);
 
     private static Family Ipv4Of(GatewayPlan plan) =>
         new("ip", $"{plan.Subnet}", "127.0.0.0/8", "", lease => Ipv4.ToAddress(lease.Address));

@@ -12,6 +12,9 @@ public sealed record GatewayPlan(Block Subnet, ImmutableSortedDictionary<Endpoin
     /// <summary>The settings name no IPv6 subnet, so only single-interface networks get IPv6.</summary>
     public bool IsIpv6Automatic { get; init; }
 
+    /// <summary>The host does not forward IPv6, so the proxy takes the IPv6 clients of published ports.</summary>
+    public bool IsIpv6Proxied { get; init; }
+
     public uint Gateway => Subnet.Start + 1;
 
     public IPAddress? Ipv6Gateway => Ipv6?.Counterpart(Gateway, Subnet);

@@ -69,8 +69,15 @@ public static class GatewayProblems
         Remedy.Inspect("meshnet network inspect {network}"))
     {
         MessageHasAdvice = true,
-        Help = "The setting `meshnet.egress.docker-gwbridge-ipv6-subnet` has the same effect on every network.",
+        Help = "The setting `meshnet.egress.docker-gwbridge-ipv6-subnet` has the same effect on every network. The "
+            + "host must also forward IPv6, which Docker before 27 does not see to.",
     };
+
+    public static readonly ProblemType<string> Ipv6NotForwarded = new(
+        Ipv6Confined,
+        "IPv6 cannot leave network {network}, because this host does not forward it (an uplink that uses router "
+            + "advertisements needs accept_ra=2)",
+        Remedy.Fix("sysctl -w net.ipv6.conf.all.forwarding=1"));
 
     public static readonly ProblemType<NoValues> ForwardingOff = new(
         "sysctl-wrong",

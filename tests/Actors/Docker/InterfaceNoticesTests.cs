@@ -41,6 +41,8 @@ public sealed class InterfaceNoticesTests : EngineTestKit
             return [IPEndPoint.Parse(Server)];
         }
 
+        public bool LacksIpv6Forwarding() => false;
+
         public bool LacksIpv6Route(int processId) => false;
     }
 }

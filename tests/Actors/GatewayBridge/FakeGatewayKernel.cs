@@ -42,6 +42,8 @@ internal sealed class FakeGatewayKernel : IGatewayKernel
     public bool HasDefaultRoute(int processId, uint? except) =>
         DefaultRoutes.TryGetValue(processId, out uint gateway) && gateway != except;
 
+    public bool IsForwardingIpv6() => true;
+
     public bool CanEnableIpv6Forwarding() => false;
 
     public string? PortError(PublishedPort port) => PortsInUse.Contains(port.HostPort) ? "is in use on this host" : null;

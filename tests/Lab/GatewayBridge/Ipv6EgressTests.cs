@@ -51,11 +51,12 @@ public sealed class Ipv6EgressTests : IAsyncLifetime
             sysctl -w net.ipv6.conf.$5.accept_ra=1
             """);
         _ = (await host.CreateNetwork("six", "--ipv6", "-o", "single-interface=true")).Output;
-        await Shell("docker run -d --name web --restart always --network six lab sleep 100000");
+        await Shell("docker run -d --name web --restart always --network six -p 8082:80 lab httpd -f -h /etc");
         await Eventually.Prints(
             "status names the cause", () => host.Exec("meshnet", "status"), shown => shown.Contains("accept_ra=2"));
         Assert.Equal("0", await Shell(Forwarding));
-        Assert.Contains("[sysctl-wrong]", await Shell($"! meshnet trace web [{Outside}]:80 2>&1"));
+        Assert.Contains("hosts:", (await _lab.Outside("curl", "-sSfm5", "[fd00:205::10]:8082/nsswitch.conf")).Output);
+        Assert.Contains("[ipv6-without-egress]", await Shell($"! meshnet trace web [{Outside}]:80 2>&1"));
 
         await Shell("set -- $(ip -6 route show default); sysctl -w net.ipv6.conf.$5.accept_ra=2");
         Assert.Equal("fd00:205::10", await Shell($"docker run --rm --network six lab {Whoami}"));

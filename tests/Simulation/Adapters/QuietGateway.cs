@@ -15,6 +15,8 @@ internal sealed class QuietGateway : IGatewayKernel, IEngineGateway
 
     public bool HasDefaultRoute(int processId, uint? except) => false;
 
+    public bool IsForwardingIpv6() => true;
+
     public bool CanEnableIpv6Forwarding() => false;
 
     public string? PortError(PublishedPort port) => null;
