@@ -58,7 +58,7 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
     /// <summary>The ports that it, or a container that shares its network, exposes, such as "80/tcp".</summary>
     public ImmutableArray<string> Ports { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>Its host's ports that lead to it by <c>-p</c> or <c>meshnet.publish</c>, except random ones.</summary>
+    /// <summary>Its host's ports that lead to it by <c>-p</c> or <c>meshnet.publish</c>.</summary>
     public ImmutableArray<string> PublishedPorts { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The ports of its label <c>meshnet.ingress</c>.</summary>

@@ -23,6 +23,9 @@ public sealed record EngineContainer(
     /// <summary>It has never run, or is being removed, so no restart policy applies to it.</summary>
     public bool IsNewOrRemoved { get; init; }
 
+    /// <summary>It was read from Docker's files, because Docker does not answer yet.</summary>
+    public bool IsFromFile { get; init; }
+
     /// <summary>Its configured networks, whether it runs or not.</summary>
     public ImmutableArray<EngineReference> References { get; init; } = [];
 }
@@ -83,8 +86,8 @@ public sealed record EngineContainerDetails(
     /// <summary>Its first start failed and the caller got the error, so Docker's restart policy does not apply yet.</summary>
     public bool NeverRan { get; init; }
 
-    /// <summary>The engine itself has published a port of it, as <c>docker port</c> shows.</summary>
-    public bool HasListedPorts { get; init; }
+    /// <summary>The ports that the engine itself has published, as <c>docker port</c> shows them.</summary>
+    public ValueArray<EnginePort> ListedPorts { get; init; } = [];
 
     public int StopSignal { get; init; }
 
@@ -159,4 +162,8 @@ public sealed record EngineEndpoint(string NetworkId, string EndpointId, Immutab
 /// <param name="ContainerPort"><c>80/tcp</c>.</param>
 /// <param name="HostAddress">Empty: every address of the host.</param>
 /// <param name="HostPort">A port, a range <c>8000-8010</c>, or empty for any free one.</param>
-public sealed record EnginePort(string ContainerPort, string HostAddress, string HostPort);
+public sealed record EnginePort(string ContainerPort, string HostAddress, string HostPort)
+{
+    /// <summary>The host port is chosen at each start.</summary>
+    public bool IsRandom => HostPort is "" or "0" || HostPort.Contains('-');
+}

@@ -25,6 +25,12 @@ public interface IEngine
     /// <summary>One row of the list; null when there is no such container. Takes no lock.</summary>
     Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// The same for a dockerd that is starting its containers, and answers only afterwards. A container without
+    /// Docker's networks is read from the files in <paramref name="engineRoot"/>.
+    /// </summary>
+    Task<EngineContainer?> FindStartingAsync(string engineRoot, string id, CancellationToken cancellationToken);
+
     /// <inheritdoc cref="FindContainerAsync"/>
     Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken);
 

@@ -49,7 +49,11 @@ public sealed class GatewayBridgeActor : MatchingActor
         Receive<AwaitEngineGateway>(OnAwait);
         Receive<EngineEvent>(OnEngineEvent);
         Receive<EngineGatewayChanging>(OnEngine);
-        Receive<GatewayStatus>(status => _status = status);
+        Receive<GatewayStatus>(status =>
+        {
+            _status = status;
+            Context.System.EventStream.Publish(status);
+        });
         Receive<GetGatewayStatus>(_ => Sender.Tell(_status));
     }
 

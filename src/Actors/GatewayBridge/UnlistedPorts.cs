@@ -28,10 +28,8 @@ public static class UnlistedPorts
     {
         bool publishesExposed = container.PublishesAll
             && container.ExposedPorts.Except(container.Ports.Select(port => port.ContainerPort)).Any();
-        return publishesExposed || container.Ports.Any(LeavesChoice);
+        return publishesExposed || container.Ports.Any(port => port.IsRandom);
     }
-
-    private static bool LeavesChoice(EnginePort port) => port.HostPort is "" or "0" || port.HostPort.Contains('-');
 
     /// <summary>Traefik ignores the case of its labels.</summary>
     public static bool LacksTraefikPort(ImmutableSortedDictionary<string, string> labels)

@@ -29,15 +29,18 @@ internal static partial class ContainerConfigFile
     }
 
     /// <returns>Null if the container has been removed.</returns>
-    public static StoredContainer? Read(string path)
+    public static StoredContainer? Read(string path) => Read(path, Parse);
+
+    /// <returns>The default if the container has been removed.</returns>
+    public static T? Read<T>(string path, Func<byte[], T> parse)
     {
         try
         {
-            return Parse(File.ReadAllBytes(path));
+            return parse(File.ReadAllBytes(path));
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            return null;
+            return default;
         }
         catch (UnauthorizedAccessException denied)
         {
@@ -70,6 +73,20 @@ internal static partial class ContainerConfigFile
         {
             throw new IOException($"config.v2.json has an unknown format: {wrong.Message}", wrong);
         }
+    }
+
+    /// <summary>With the labels that include its image's. The file tells only the network mode <c>none</c>.</summary>
+    /// <inheritdoc cref="Parse"/>
+    public static (EngineContainer Row, string Image) RowOf(string id, byte[] json)
+    {
+        StoredContainer stored = Parse(json);
+        using JsonDocument document = JsonDocument.Parse(json);
+        ImmutableSortedDictionary<string, string> labels = Members(Field(document.RootElement, "Config"), "Labels")
+            .DistinctBy(label => label.Name)
+            .ToImmutableSortedDictionary(label => label.Name, label => $"{label.Value}", StringComparer.Ordinal);
+        string mode = stored.Networks is [{ Name: EngineNames.NoneMode }] ? EngineNames.NoneMode : "";
+        EngineContainer row = new(id, stored.Name, Running: false, mode, labels, []) { IsFromFile = true };
+        return (row, Text(document.RootElement, "Image"));
     }
 
     public static EndpointSettings ToSettings(ConfiguredNetwork network) => new()

@@ -49,6 +49,16 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
         (await ListAsync(Filter("id", id), cancellationToken)).FirstOrDefault(row => row.Id == id);
 
+    public Task<EngineContainer?> FindStartingAsync(
+        string engineRoot, string id, CancellationToken cancellationToken) => Call(async () =>
+    {
+        string path = ContainerConfigFile.PathOf(engineRoot, id);
+        return ContainerConfigFile.Read(path, json => ContainerConfigFile.RowOf(id, json))
+            is ({ NetworkMode: EngineNames.NoneMode } row, var image)
+            ? row with { Labels = await LabelsOfAsync(id, image, row.Labels, cancellationToken) }
+            : await FindContainerAsync(id, cancellationToken);
+    });
+
     public async Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken) =>
         (await ListAsync(Filter("name", $"^/{name}$"), cancellationToken)).FirstOrDefault(row => row.Name == name);
 

@@ -103,7 +103,7 @@ internal static class EngineRecords
             ImageName = details.Config?.Image ?? "",
             MountsDockerSocket = Present(details.Mounts).Any(one => Path.GetFileName(one.Source) == "docker.sock"),
             NeverRan = details.State?.Status == "created",
-            HasListedPorts = Ports(details.NetworkSettings?.Ports).Any(),
+            ListedPorts = [.. Ports(details.NetworkSettings?.Ports)],
             StopSignal = StopSignal.Parse(details.Config?.StopSignal ?? ""),
             ExposedPorts = [.. Present(details.Config?.ExposedPorts?.Keys)],
             PublishesAll = details.HostConfig?.PublishAllPorts == true,

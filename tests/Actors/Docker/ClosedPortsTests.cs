@@ -20,7 +20,7 @@ public sealed class ClosedPortsTests : EngineTestKit
         Engine.Details[Web] = Mesh.Details('c', "web", endpoints: OnDemo) with
         {
             Ports = [new("80/tcp", "", "8000")],
-            HasListedPorts = true,
+            ListedPorts = [new("80/tcp", "0.0.0.0", "8080")],
         };
         Answers[typeof(GetGatewayStatus)] = _ => new GatewayStatus(null, [_lease]);
     }
@@ -77,7 +77,7 @@ public sealed class ClosedPortsTests : EngineTestKit
 
     private void LeaveBridge()
     {
-        Engine.Details[Web] = Engine.Details[Web] with { HasListedPorts = false };
+        Engine.Details[Web] = Engine.Details[Web] with { ListedPorts = [] };
         Do(() => Engine.Emit(EngineEventKind.NetworkDisconnected, Mesh.EngineId('9'), "bridge", Web));
         Advance(TimeSpan.FromSeconds(5));
     }

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
 
 namespace MeshNet.Actors.Tests.Docker;
@@ -31,6 +32,23 @@ public sealed class DescribeTests : EngineTestKit
         DescribeEndpoint described = Assert.Single(Questions<DescribeEndpoint>());
         Assert.Equal((Endpoint, "web", Web, EndpointHealth.Healthy), (described.Endpoint, described.Name, described.ContainerId, described.Health));
         Assert.Equal(["www", "cccccccccccc"], described.Aliases.AsEnumerable());
+    }
+
+    [Fact]
+    public void Random_host_ports_are_told_whether_Docker_or_the_gateway_bridge_chose_them()
+    {
+        Start();
+        Inspectable();
+        Engine.Details[Web] = Engine.Details[Web] with
+        {
+            Ports = [new("80/tcp", "", "32000-33000"), new("53/udp", "", "")],
+            ListedPorts = [new("80/tcp", "0.0.0.0", "32768")],
+        };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Web));
+        GatewayLease lease = new(Endpoint, "", 2, new InterfaceLease(100, 1), [new("udp", null, 49152, 53)]);
+        Do(() => Sys.EventStream.Publish(new GatewayStatus(null, [lease])));
+
+        Assert.Equal("32768/tcp,49152/udp", Questions<DescribeEndpoint>()[^1].Labels.Find(ContainerLabels.Published));
     }
 
     [Theory]

@@ -21,6 +21,26 @@ public sealed class LabelStartTests(DockerLab lab) : LabTest(lab)
     [InlineData("docker restart")]
     public Task Of_a_hundred_starts_none_is_without_its_network(string kind) => Count([kind], 100);
 
+    [LongFact]
+    public async Task After_a_boot_it_has_them_too_and_no_warning_is_logged()
+    {
+        await CreateNetworkEverywhere("demo", "--subnet", "10.66.0.0/24");
+        await Node1.RunIdle("server", "--network", "demo");
+        string server = await Node1.AddressOf("server", "demo");
+        _ = (await Node2.Docker([
+            "run", "-d", "--name", "early", "--restart", "always", "-p", "8075:80", .. Labelled, "lab", "sh", "-c",
+            $"({Look}) >/tmp/seen; exec httpd -f -h /tmp",
+        ])).Output;
+
+        _ = (await Lab.Script("crash", ["2"])).Output;
+        _ = (await Lab.Script("boot", ["2"], TimeSpan.FromMinutes(3))).Output;
+
+        string seen = await Eventually.Prints(
+            "its port is published", () => Node1.Exec("curl", "-sfm1", $"{Node2.Address}:8075/seen"), _ => true);
+        Assert.True(HasAll(seen, server), seen);
+        Assert.DoesNotContain("label-attached-late", await Node2.Status(), StringComparison.Ordinal);
+    }
+
     /// <summary>On one host of each engine, all at once: that is how busy a host may be.</summary>
     private async Task Count(IReadOnlyCollection<string> kinds, int times)
     {

@@ -35,7 +35,7 @@ public sealed class ContainerConfigFileFuzzTests
         foreach (Random random in Fuzz.Rounds())
         {
             byte[] damaged = Fuzz.Damage(random, Sample);
-            Exception? failure = Record.Exception(() => ContainerConfigFile.Parse(damaged));
+            Exception? failure = Record.Exception(() => ContainerConfigFile.RowOf("c", damaged));
             Assert.True(failure is null or IOException, $"{failure}");
         }
     }

@@ -54,7 +54,8 @@ internal sealed class ClosedPortsActor : MatchingActor, IWithTimers
 
     private IEnumerable<Problem> Find() =>
         from container in _leases is null ? [] : _inspected.Running.Values
-        where container is { Ports.IsEmpty: false, HasListedPorts: false } && _survivors.Contains(container.ProcessId)
+        where container is { Ports.IsEmpty: false, ListedPorts.IsEmpty: true }
+        where _survivors.Contains(container.ProcessId)
         where !container.Endpoints.Any(one => IsPortless(_inspected.Networks.GetValueOrDefault(one.NetworkId)))
         let leases = container.Endpoints.Where(endpoint => endpoint.EndpointId.Length > 0)
             .SelectMany(endpoint => _leases![EndpointId.Parse(endpoint.EndpointId)])

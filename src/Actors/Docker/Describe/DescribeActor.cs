@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
@@ -26,6 +27,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private readonly ProblemReporter _reporter = new(Context.System);
     private readonly SortedDictionary<string, Problem[]> _problems = new(StringComparer.Ordinal);
     private InspectedContainers _inspected = InspectedContainers.None;
+    private ImmutableArray<GatewayLease> _leases = [];
     private MeshView? _view;
     private IDisposable? _signals;
 
@@ -49,6 +51,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
             Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
         });
         Receive<MeshView>(See);
+        Receive<GatewayStatus>(OnLeases);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(refused => Notify(ContainerProblems.NotUpdated.Raise("", refused.Reason)));
     }
@@ -59,7 +62,9 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<InspectedContainers>(Self);
+        Context.System.EventStream.Subscribe<GatewayStatus>(Self);
         _mesh.Mesh.Tell(GetMeshView.Instance);
+        _mesh.Gateway.Tell(new GetGatewayStatus());
     }
 
     protected override void PostStop()
@@ -97,6 +102,26 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         bool IsOnNewNetwork(EngineEndpoint one) =>
             !former.Networks.ContainsKey(one.NetworkId) && inspected.Networks.ContainsKey(one.NetworkId);
     }
+
+    private void OnLeases(GatewayStatus status)
+    {
+        GatewayLease[] added = [.. status.Leases.Where(lease => !lease.Ports.IsEmpty).Except(_leases)];
+        _leases = status.Leases;
+        foreach (GatewayLease lease in added)
+        {
+            _inspected.Running.Values.Where(one => IsOf(lease, one)).ToList().ForEach(one => Describe(one.Id));
+        }
+    }
+
+    private static bool IsOf(GatewayLease lease, EngineContainerDetails container) => lease.ContainerId == container.Id
+        || container.Endpoints.Any(one => one.EndpointId != "" && EndpointId.Parse(one.EndpointId) == lease.Endpoint);
+
+    /// <summary>Docker does not know the ports that MeshNet has published, and chosen.</summary>
+    private IEnumerable<EnginePort> LeasedPortsOf(EngineContainerDetails container) =>
+        from lease in _leases
+        where !lease.Ports.IsEmpty && IsOf(lease, container)
+        from port in lease.Ports
+        select new EnginePort($"{port.ContainerPort}/{port.Protocol}", "", $"{port.HostPort}");
 
     private void OnEvent(EngineEvent happened)
     {
@@ -266,7 +291,11 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private void Describe(EngineContainerDetails details)
     {
         bool isOnMesh = DetailsChecks.IsOnMesh(details, _view!);
-        details = details with { Labels = ComposeJob.WithoutPorts(details.Labels) };
+        details = details with
+        {
+            Labels = ComposeJob.WithoutPorts(details.Labels),
+            ListedPorts = [.. details.ListedPorts, .. LeasedPortsOf(details)],
+        };
         ImmutableArray<PortRange> ports = ExposedPorts.Gather(details.ExposedPorts);
         (ImmutableArray<IngressPort> Ports, string? Problem)? ingress =
             details.Labels.TryGetValue(EngineNames.IngressLabel, out string? published) ? IngressLabel.Read(published) : null;

@@ -98,7 +98,9 @@ public static class EndpointDescription
             labels = labels.With(ContainerLabels.Ipv6Off, "true");
         }
 
-        string published = PublishedBy(container.Ports.Concat(request?.Ports ?? []));
+        // The chosen ports count even before they are open, so that a restart of the daemon changes no record.
+        IEnumerable<EnginePort> chosen = container.Ports.Concat(request?.Ports ?? []).Where(port => !port.IsRandom);
+        string published = PublishedBy(chosen.Concat(container.ListedPorts));
         return published.Length > 0 ? labels.With(ContainerLabels.Published, published) : labels;
     }
 

@@ -147,15 +147,21 @@ internal sealed class AttachRequestActor(
     private void WarnRanEarly(string why) =>
         Context.System.EventStream.Publish(new Notice(LabelProblems.RanEarly.Raise(_container.Name, (container: _container.Name, reason: why))));
 
-    /// <summary>Releases the process first: the inspection waits for the start to finish, and the start waits for the held process.</summary>
-    private void Inspect(Action then)
+    private void ResumeProcess()
     {
-        if (_process is { IsCompletedSuccessfully: true, Result.HasResumed: { } hasResumed } && hasResumed())
+        if (_details is null
+            && _process is { IsCompletedSuccessfully: true, Result.HasResumed: { } hasResumed } && hasResumed())
         {
             WarnRanEarly("attaching it took longer than driver.start-timeout");
         }
 
         process?.Dispose();
+    }
+
+    /// <summary>Resumes the process first, because the inspection waits for the start to finish.</summary>
+    private void Inspect(Action then)
+    {
+        ResumeProcess();
         engine.InspectContainerAsync(_container.Id, CancellationToken.None).PipeTo(NextReply, success: details => new Inspected(details));
         Await<Inspected>("the engine", inspected =>
         {
@@ -309,8 +315,11 @@ internal sealed class AttachRequestActor(
     private void Complete()
     {
         AddOwnHost();
-        if (_details is not null)
+
+        // A dockerd that is starting answers only after all its containers run. The attach is repeated then.
+        if (_details is not null || _container.IsFromFile)
         {
+            ResumeProcess();
             End(string.Join("; ", _problems.Distinct()));
             return;
         }

@@ -14,6 +14,9 @@ internal sealed record LabelTarget(string Id, string Name, string NetworkMode, L
     /// <inheritdoc cref="JoinEndpoint.IsNameGenerated"/>
     public bool IsNameGenerated { get; init; }
 
+    /// <inheritdoc cref="EngineContainer.IsFromFile"/>
+    public bool IsFromFile { get; init; }
+
     /// <summary>Docker gave it no interface, egress or resolver.</summary>
     public bool IsBare => NetworkMode == EngineNames.NoneMode;
 
@@ -22,7 +25,11 @@ internal sealed record LabelTarget(string Id, string Name, string NetworkMode, L
 
     /// <summary>Null for a container without a label of ours.</summary>
     public static LabelTarget? Of(EngineContainer container) => LabelRequest.Read(container.NetworkMode, container.Labels) is { } request
-        ? new(container.Id, container.Name, container.NetworkMode, request) { IsNameGenerated = EndpointNames.IsGenerated(container.Name, container.Labels) }
+        ? new(container.Id, container.Name, container.NetworkMode, request)
+        {
+            IsNameGenerated = EndpointNames.IsGenerated(container.Name, container.Labels),
+            IsFromFile = container.IsFromFile,
+        }
         : null;
 }
 

@@ -23,6 +23,7 @@ internal sealed class LabelsActor : WorkQueueActor
     private EngineDescription _description = new("", "/var/lib/docker");
     private MeshView? _view;
     private bool _isDetached;
+    private bool _isEngineAway = true;
     private ImmutableArray<LabelStatus> _reported = [];
 
     public LabelsActor(IEngine engine, IContainerProcesses processes, MeshActors mesh, DockerOptions options)
@@ -39,7 +40,7 @@ internal sealed class LabelsActor : WorkQueueActor
         Receive<Seen>(OnSeen);
         Receive<Unseen>(OnUnseen);
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ => { });
+        Receive<EngineAway>(_ => _isEngineAway = true);
         Receive<MeshView>(OnView);
         Receive<DetachLabelled>(_ => OnDetach());
         Receive<AttachDone>(OnAttached);
@@ -88,6 +89,7 @@ internal sealed class LabelsActor : WorkQueueActor
     private void OnListed(EngineListed listed)
     {
         _view ??= listed.View;
+        _isEngineAway = false;
         _table = listed.Containers;
         _description = listed.Listing.Engine;
         if (listed.Listing.First)
@@ -193,6 +195,11 @@ internal sealed class LabelsActor : WorkQueueActor
             container.HasFailed = false;
             Queue.Succeeded(container.Id);
             Enter(container, LabelState.Attached, string.Join("; ", container.Request.Problems));
+            if (container.Target.IsFromFile && !_isEngineAway)
+            {
+                // The first listing came while it was being attached.
+                Enqueue(container);
+            }
         }
         else
         {
@@ -280,6 +287,7 @@ internal sealed class LabelsActor : WorkQueueActor
         // Any other search is that of a run which has ended.
         _starts.ResumeProcess(container.Id);
         EngineDescription description = _description;
+        container.Target = container.Target with { IsFromFile = container.Target.IsFromFile && starting };
         LabelTarget target = container.Target;
         container.RequestActor = Context.Watch(Context.ActorOf(
             PropsFactory.Create(() => new AttachRequestActor(_engine, _processes, description, _mesh, _options, target, process))));
@@ -406,7 +414,11 @@ internal sealed class LabelsActor : WorkQueueActor
     }
 
     private void LookUp(string id, StartPhase phase) => Await(
-        _engine.FindContainerAsync(id, CancellationToken.None), container => new Seen(id, container, phase), _ => new Unseen(id));
+        _isEngineAway && phase == StartPhase.Begun
+            ? _engine.FindStartingAsync(_description.RootDirectory, id, CancellationToken.None)
+            : _engine.FindContainerAsync(id, CancellationToken.None),
+        container => new Seen(id, container, phase),
+        _ => new Unseen(id));
 
     private void OnUnseen(Unseen unseen)
     {

@@ -32,7 +32,7 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
             {
                 containers.Add(ToContainer(details, AttachmentsOf(details, description, networks)) with
                 {
-                    Ports = await PortsOfAsync(details, whole, cancellation),
+                    Ports = await PortsOfAsync(details, cancellation),
                     Contacts = [.. NamedBy(whole, networks).Union(GatewaysCalledBy(details, networks))],
                 });
             }
@@ -46,6 +46,7 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
             IsPodman = description.IsPodman,
             ForgetsMacAddresses = description.Version.Split('.')
                 is ["25" or "26" or "27" or "28", ..] or ["29", "0" or "1" or "2", ..],
+            FragileStore = NetworkStoreFile.PathIfFragile(description),
             Servers = ListeningSockets.Of(Environment.ProcessId, "tcp"),
         };
     }
@@ -76,10 +77,10 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
 
     /// <summary>Docker lists no ports of a single-interface network, which the daemon publishes.</summary>
     private async Task<ImmutableArray<HostPort>> PortsOfAsync(
-        EngineContainerDetails details, ContainerInspectResponse whole, CancellationToken cancellation)
+        EngineContainerDetails details, CancellationToken cancellation)
     {
-        IEnumerable<EnginePort> open = EngineRecords.Ports(whole.NetworkSettings?.Ports);
-        if (details is { Running: true, HasListedPorts: false } && (details.PublishesAll || !details.Ports.IsEmpty))
+        IEnumerable<EnginePort> open = details.ListedPorts;
+        if (details is { Running: true, ListedPorts.IsEmpty: true } && (details.PublishesAll || !details.Ports.IsEmpty))
         {
             _published ??= await ReadPublishedAsync(cancellation);
             open = from row in _published.Value
