@@ -4,7 +4,8 @@ using System.Text.Json.Nodes;
 namespace MeshNet.Lab.Tests.WholeHosts;
 
 /// <summary>Compares the hosts with the <see cref="Model"/>: what exists, who answers, and what status says.</summary>
-internal sealed class AnswerOracle(DockerLab lab, World world)
+/// <param name="lasting">The codes of the notices that earlier steps in this lab may have left.</param>
+internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<string?> lasting)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
     private static readonly string s_who = Path.Combine(DockerLab.RepositoryRoot(), "artifacts", "who");
@@ -24,9 +25,9 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
                 .. all.Where(probe => probe is { IsFlow: false, IsForbiddenLookup: false })
                     .Select(probe => probe with { Owners = null, MayLag = true }),
             ];
-            if (await Settle(single) is { Length: > 0 } lasting)
+            if (await Settle(single) is { Length: > 0 } wrong)
             {
-                return lasting;
+                return wrong;
             }
 
             rounds = 0;
@@ -127,9 +128,10 @@ internal sealed class AnswerOracle(DockerLab lab, World world)
             return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];
         }
 
+        notices.RemoveAll(notice => Model.Explains(world, notice.Code) || lasting.Contains(notice.Code));
         return
         [
-            .. from problem in problems.Concat(notices.Where(notice => !Model.Explains(world, notice.Code)))
+            .. from problem in problems.Concat(notices)
                where world.Rival is null || !s_conflictCodes.Contains(problem.Code)
                select new Finding($"status has {problem.Code}", problem.Text, problem.Text.Split(' ', ',', ':')),
         ];

@@ -35,7 +35,10 @@ internal sealed record BridgeImport(Network Bridge, Interruption Interruption, i
         Line isBridge = new(Host, $"sh -c '{Command} | grep \"becomes a mesh network\"'");
         return
         [
-            new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply"), .. flows]),
+            new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply"), .. flows])
+            {
+                Notice = Interruption == Interruption.KilledCommand ? null : "import-failed",
+            },
             new("Import", world, [new(Host, $"{Command} --apply"), .. flows]),
             new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge, .. flows]),
         ];

@@ -24,7 +24,7 @@ internal sealed class Generator
 
     public static Plan Draw(int seed) => new Generator(seed).DrawPlan();
 
-    private static Network BridgeOf(int host) => new($"bridge{host}", host, Shape.Bridge);
+    public static Network BridgeOf(int host) => new($"bridge{host}", host, Shape.Bridge);
 
     /// <summary>Every second container gets a list if it is on a bridge, and a bridge if it has a list.</summary>
     private static Container WithBridgeAndList(Container container, int index) => container switch

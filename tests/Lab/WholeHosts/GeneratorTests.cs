@@ -18,8 +18,14 @@ public sealed class GeneratorTests
         Generator.Draw(7).Steps().SelectMany(step => step.Lines));
 
     [Fact]
-    public void The_seeds_of_CI_have_every_kind_of_event() => Assert.Empty(Enum.GetValues<IncidentKind>().Except(
-        WholeHostTests.SeedsOfCi.SelectMany(seed => Generator.Draw(seed).Incidents, (_, incident) => incident.Kind)));
+    public void The_seeds_of_CI_have_every_kind_of_event_and_kill_the_daemon_in_an_import()
+    {
+        Plan[] plans = [.. WholeHostTests.SeedsOfCi.Select(WholeHostTests.PlanOf)];
+        IEnumerable<IncidentKind> kinds = plans.SelectMany(plan => plan.Incidents, (_, incident) => incident.Kind);
+
+        Assert.Equal([IncidentKind.KilledDaemon], Enum.GetValues<IncidentKind>().Except(kinds));
+        Assert.Contains(plans.SelectMany(plan => plan.Steps()), step => step.Title == "Undo with KilledDaemon");
+    }
 
     [Fact]
     public void The_seeds_of_CI_have_lists_on_and_beside_a_bridge_that_restrict_lookups()

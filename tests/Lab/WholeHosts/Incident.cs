@@ -19,6 +19,9 @@ internal enum IncidentKind
 internal sealed record Step(string Title, World After, Line[] Lines)
 {
     public bool IsUpgrade { get; init; }
+
+    /// <summary>The code of a notice that these commands may leave for an hour.</summary>
+    public string? Notice { get; init; }
 }
 
 /// <summary>A drawn event. Each kind uses the parameters that it needs.</summary>
@@ -35,7 +38,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
             [Step(world, Line.Lab($"stop {Host} meshnet KILL"), Line.Lab($"start {Host} meshnet"))],
         (IncidentKind.DockerRestart, _) => [RestartDocker(world)],
         (IncidentKind.FirewallReload, _) => [Step(world, new Line(Host, ReloadFirewall))],
-        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world)],
+        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world) with { Notice = "network-removal-refused" }],
         (IncidentKind.Restart, { } one) => [Start(world, one, "restart")],
         (IncidentKind.StopAndStart, { IsRunning: true } one) =>
         [

@@ -46,9 +46,7 @@ internal static class Model
         "spoofed-frames-dropped" =>
             world.Running.SelectMany(one => one.Networks).Any(network => network.Shape == Shape.OneInterface),
 
-        // These last for an hour, and so outlive their seed: they follow from a network with IPv6, a crash, a prune of
-        // a network that other hosts use, and a labelled start on a busy machine.
-        "ipv6-without-egress" or "endpoint-cleaned-up" or "network-removal-refused" or "label-attached-late" => true,
+        "ipv6-without-egress" => world.Networks.Any(network => network.HasIpv6),
         _ => false,
     };
 
@@ -92,7 +90,7 @@ internal static class Model
                 Servers = [.. all, .. callers],
                 Owners = [.. all, .. callers],
                 Source = SourceAt(client, host),
-                MayBeClosed = callers.Length > 0 || owners.Any(one => AnswersByIngress(one, client, host)),
+                MayBeClosed = callers.Length > 0,
             };
         }
     }
@@ -106,19 +104,6 @@ internal static class Model
         where client == Client.Internet && host == Topology.Edge && container.Egress == EgressModel.ThroughEdge
         where !Topology.IsAtHome(container.Host) && container.CallsPeerFrom(port.Number)
         select container.Name;
-
-    /// <summary>A called peer that also comes through another host has one path: docs/guides/ingress.md.</summary>
-    private static bool AnswersByIngress(Owner owner, Client client, int host) =>
-        owner.Container.Host == host
-        && client.IsAtHome == Topology.IsAtHome(host)
-        && owner.Container.CallsPeerFrom(owner.Mapping.Target)
-        && owner.Container.Ingress.Any(mapping => mapping.Port.IsUdp
-            && mapping.Target == owner.Mapping.Target
-            && SeesSamePeerAs(host).Any(other => mapping.OpensOn(other, owner.Container)));
-
-    /// <summary>On the other side of the home's NAT, a peer has another address.</summary>
-    private static IEnumerable<int> SeesSamePeerAs(int host) =>
-        Topology.Hosts.Where(other => other != host && Topology.IsAtHome(other) == Topology.IsAtHome(host));
 
     private static int Distance(int host, int other) =>
         host == other ? 0 : Topology.IsAtHome(host) && Topology.IsAtHome(other) ? 1 : 2;

@@ -17,7 +17,14 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
             .. Upgraded.SelectMany(host => SwitchProgram(host, "product/release/", "product/")),
         ];
         bool isUpgrade = Upgraded.Length > 0;
-        List<Step> steps = [new(isUpgrade ? "StartAndUpgrade" : "Start", first, setUp) { IsUpgrade = isUpgrade }];
+        Step start = new(isUpgrade ? "StartAndUpgrade" : "Start", first, setUp)
+        {
+            IsUpgrade = isUpgrade,
+
+            // A busy machine can stall the daemon for a whole start.
+            Notice = Containers.Any(one => one.IsLabelled) ? "label-attached-late" : null,
+        };
+        List<Step> steps = [start];
         foreach (Incident incident in Incidents)
         {
             steps.AddRange(incident.StepsIn(steps[^1].After));

@@ -10,6 +10,7 @@ public sealed class PlanRunner : IAsyncLifetime
         new(null, $"tests/Lab/WholeHosts/prepare {Release.Last.Commit}{(IsOnLastRelease ? " all" : "")}");
 
     private readonly DockerLab _lab = DockerLab.Another(Topology.Hosts.Length, Topology.LabOptions);
+    private readonly HashSet<string?> _notices = [];
     private bool _isClean;
 
     internal string[] SetUp =>
@@ -34,6 +35,7 @@ public sealed class PlanRunner : IAsyncLifetime
     {
         if (!_isClean)
         {
+            _notices.Clear();
             await _lab.InitializeAsync();
             _ = (await Run(s_prepare)).Output;
         }
@@ -77,7 +79,8 @@ public sealed class PlanRunner : IAsyncLifetime
             }
         }
 
-        return await new AnswerOracle(_lab, step.After).Check(step.IsUpgrade);
+        _notices.Add(step.Notice);
+        return await new AnswerOracle(_lab, step.After, _notices).Check(step.IsUpgrade);
     }
 
     private Task<CommandResult> Run(Line line) => line.Host is { } host

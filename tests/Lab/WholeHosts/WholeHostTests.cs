@@ -4,8 +4,10 @@ namespace MeshNet.Lab.Tests.WholeHosts;
 [Trait("Category", "Lab")]
 public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner>
 {
-    /// <summary>Together they have every kind of event, and the upgrade.</summary>
-    internal static readonly int[] SeedsOfCi = [32, 42];
+    private const int SeedWithImport = 42;
+
+    /// <summary>Together they have every kind of event, the upgrade and an import.</summary>
+    internal static readonly int[] SeedsOfCi = [32, SeedWithImport];
 
     public static TheoryData<int> Seeds =>
         Setting("HOST_SEEDS") is { } count ? [.. Enumerable.Range(Setting("HOST_SEED") ?? 1, count)] : [.. SeedsOfCi];
@@ -17,9 +19,7 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
     [MemberData(nameof(Seeds))]
     public async Task The_right_container_answers_after_every_event(int seed)
     {
-        // CI has no time for the import, and runs BridgeImportTests instead.
-        Plan plan = Generator.Draw(seed);
-        if (await runner.Play(Setting("HOST_SEEDS") is null ? plan with { Import = null } : plan) is not { } failure)
+        if (await runner.Play(PlanOf(seed)) is not { } failure)
         {
             return;
         }
@@ -35,6 +35,34 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
             .. smallest.Script(),
         ];
         Assert.Fail(string.Join('\n', report));
+    }
+
+    /// <summary>Only about one seed in seventy draws this.</summary>
+    [LongFact]
+    public async Task A_peer_that_a_UDP_server_has_called_is_answered_at_its_published_and_its_ingress_port()
+    {
+        Container[] servers =
+        [
+            Server("c1", 2, new("two", 2, Shape.TwoInterfaces), 8000, new(new(8002, "udp"), 8000, [3])),
+            Server("c2", 3, new("one", 3, Shape.OneInterface), 8001, new(new(8001, "udp"), 8001, [2])),
+        ];
+
+        Assert.Empty((await runner.Play(new(servers, [], [])))?.Findings ?? []);
+
+        static Container Server(string name, int host, Network network, int port, Mapping ingress) =>
+            new(name, host, [network]) { Published = [new(new(port, "udp"), port)], Ingress = [ingress] };
+    }
+
+    /// <summary>To take no more time, CI's import replaces the events that it or another one repeats.</summary>
+    internal static Plan PlanOf(int seed)
+    {
+        Plan plan = Generator.Draw(seed);
+        IncidentKind[] repeated = [IncidentKind.KilledDaemon, IncidentKind.Connect, IncidentKind.StopAndStart];
+        return seed != SeedWithImport ? plan : plan with
+        {
+            Incidents = [.. plan.Incidents[..^1].Where(one => !repeated.Contains(one.Kind)), plan.Incidents[^1]],
+            Import = new(Generator.BridgeOf(2), Interruption.KilledDaemon, BridgeImport.Moments.IndexOf("connecting")),
+        };
     }
 
     private static int? Setting(string name) =>
