@@ -80,13 +80,12 @@ internal static partial class ContainerConfigFile
     public static (EngineContainer Row, string Image) RowOf(string id, byte[] json)
     {
         StoredContainer stored = Parse(json);
-        using JsonDocument document = JsonDocument.Parse(json);
-        ImmutableSortedDictionary<string, string> labels = Members(Field(document.RootElement, "Config"), "Labels")
-            .DistinctBy(label => label.Name)
-            .ToImmutableSortedDictionary(label => label.Name, label => $"{label.Value}", StringComparer.Ordinal);
+        Container whole = JsonSerializer.Deserialize(json, ConfigJson.Default.Container)!;
+        ImmutableSortedDictionary<string, string> labels = (whole.Config?.Labels ?? [])
+            .ToImmutableSortedDictionary(label => label.Key, label => label.Value ?? "", StringComparer.Ordinal);
         string mode = stored.Networks is [{ Name: EngineNames.NoneMode }] ? EngineNames.NoneMode : "";
         EngineContainer row = new(id, stored.Name, Running: false, mode, labels, []) { IsFromFile = true };
-        return (row, Text(document.RootElement, "Image"));
+        return (row, whole.Image ?? "");
     }
 
     public static EndpointSettings ToSettings(ConfiguredNetwork network) => new()
@@ -127,6 +126,7 @@ internal static partial class ContainerConfigFile
     private sealed record Container(
         [property: JsonRequired] Status State,
         string? Name,
+        string? Image,
         Labelled? Config,
         Connected? NetworkSettings,
         bool HasBeenManuallyStopped);

@@ -77,7 +77,7 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
 
         try
         {
-            if (NetworkStoreFile.RepairHalfRemoved(path, bridge.Id))
+            if (HalfRemovedBridge.Repair(path, bridge.Id))
             {
                 log.Info("import of {0}: repaired the half-removed bridge in {1}", bridge.Name, path);
             }

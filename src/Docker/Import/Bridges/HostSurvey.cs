@@ -16,7 +16,7 @@ public sealed record HostSurvey(
     /// <summary>This Docker drops a chosen MAC address when it reconnects a container.</summary>
     public bool ForgetsMacAddresses { get; init; }
 
-    /// <summary>The path of a <see cref="NetworkStoreFile"/> that a power cut can damage; otherwise empty.</summary>
+    /// <summary>Docker's database, if it can get a <see cref="HalfRemovedBridge"/>; otherwise empty.</summary>
     public string FragileStore { get; init; } = "";
 
     /// <summary>The host's own TCP servers.</summary>

@@ -46,7 +46,7 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
             IsPodman = description.IsPodman,
             ForgetsMacAddresses = description.Version.Split('.')
                 is ["25" or "26" or "27" or "28", ..] or ["29", "0" or "1" or "2", ..],
-            FragileStore = NetworkStoreFile.PathIfFragile(description),
+            FragileStore = HalfRemovedBridge.StoreIfPossible(description),
             Servers = ListeningSockets.Of(Environment.ProcessId, "tcp"),
         };
     }

@@ -5,10 +5,10 @@ using MeshNet.Actors.Docker;
 namespace MeshNet.Docker.Import.Bridges;
 
 /// <summary>
-/// Docker's database of networks. While Docker before 24 removes a bridge, it stores that without its subnets. If it
-/// dies then, it panics at every start when it reserves them (moby/moby#45057).
+/// While Docker before 24 removes a bridge, it stores that without its subnets. If it dies then, it panics at every
+/// start when it reserves them (moby/moby#45057).
 /// </summary>
-public static partial class NetworkStoreFile
+public static partial class HalfRemovedBridge
 {
     private const int FixedSince = 24;
 
@@ -20,8 +20,8 @@ public static partial class NetworkStoreFile
     /// <summary>Docker reserves nothing for this IPAM driver. The blanks keep the record's length.</summary>
     private static ReadOnlySpan<byte> NoIpam => "\"null\"   "u8;
 
-    /// <returns>Empty if the engine does not have that fault.</returns>
-    public static string PathIfFragile(EngineDescription engine) =>
+    /// <returns>The path of Docker's database of networks; empty if the engine does not have that fault.</returns>
+    public static string StoreIfPossible(EngineDescription engine) =>
         engine is { IsPodman: false, MajorVersion: < FixedSince }
             ? $"{engine.RootDirectory}/network/files/local-kv.db"
             : "";
@@ -32,7 +32,7 @@ public static partial class NetworkStoreFile
     /// </summary>
     /// <returns>False if the network is not in that state.</returns>
     /// <exception cref="IOException">Also while Docker has the file open.</exception>
-    public static bool RepairHalfRemoved(string path, string networkId)
+    public static bool Repair(string path, string networkId)
     {
         // FileShare.None takes the same lock as Docker does.
         using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);

@@ -4,7 +4,7 @@ using MeshNet.Node.Tests.Storage;
 namespace MeshNet.Node.Tests.Import;
 
 /// <summary>The records are shortened from those of Docker 20.10.</summary>
-public sealed class NetworkStoreFileTests : IDisposable
+public sealed class HalfRemovedBridgeTests : IDisposable
 {
     private const string Subnets = """ "ipamV4Info":"[{\"PoolID\":\"LocalDefault/172.18.0.0/16\"}]", """;
 
@@ -21,10 +21,10 @@ public sealed class NetworkStoreFileTests : IDisposable
         string damaged = Record("a1", "true", "");
         File.WriteAllText(Path, others + damaged + others);
 
-        Assert.True(NetworkStoreFile.RepairHalfRemoved(Path, "a1"));
+        Assert.True(HalfRemovedBridge.Repair(Path, "a1"));
 
         Assert.Equal(others + damaged.Replace("\"default\"", "\"null\"   ") + others, File.ReadAllText(Path));
-        Assert.False(NetworkStoreFile.RepairHalfRemoved(Path, "a1"));
+        Assert.False(HalfRemovedBridge.Repair(Path, "a1"));
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class NetworkStoreFileTests : IDisposable
         File.WriteAllText(Path, Record("a1", "true", ""));
         using FileStream docker = new(Path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
 
-        Assert.Throws<IOException>(() => NetworkStoreFile.RepairHalfRemoved(Path, "a1"));
+        Assert.Throws<IOException>(() => HalfRemovedBridge.Repair(Path, "a1"));
     }
 
     private static string Record(string id, string inDelete, string subnets) => "\0é" + $$"""
