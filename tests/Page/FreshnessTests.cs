@@ -95,6 +95,9 @@ public sealed class FreshnessTests(Browser browser) : IClassFixture<Browser>, IA
 
         await Expect(Verdict).ToHaveTextAsync("1 problem");
         await Expect(_page.Locator("#problem-list")).ToContainTextAsync("billing on network demo has 0 of 1");
+
+        _mesh.Change("web-1", one => one with { Aliases = ["web-1"] });
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("Container web-1 is unhealthy");
     }
 
     [BrowserFact]

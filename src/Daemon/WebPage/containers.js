@@ -14,7 +14,7 @@ export class Containers {
   #network = '';
   #page = 0;
 
-  /** A problem for each service that has no healthy container. */
+  /** A problem for each service that has no healthy container, and for each unhealthy container of no service. */
   problems = [];
 
   /**
@@ -93,6 +93,7 @@ export class Containers {
       Text: `Service ${name} on network ${replicas[0].Network} has 0 of ${number(replicas.length)} containers healthy`,
       Hosts: [...new Set(replicas.map(replica => replica.Node))],
     }));
+    this.problems.push(...unhealthyLoners(this.#containers));
     this.services.show(services.slice(0, ServicesMost));
     byId('service-note').textContent = services.length === 0 ? 'None. A Compose service, a network alias or the label meshnet.service makes one.'
       : services.length > ServicesMost ? `${number(services.length - ServicesMost)} more are left out. Find their containers by the service’s name.` : '';
@@ -135,6 +136,11 @@ function describeRange(found, first, shown) {
 }
 
 const nameOf = container => container.Name || container.Container.slice(0, 12);
+
+/** Compose's container_name can be the service's name, and then makes no alias. */
+const unhealthyLoners = endpoints => [...Map.groupBy(endpoints, keyOf).values()]
+  .filter(own => own.every(one => healthOf(one) === 'unhealthy' && one.Services.length === 0))
+  .map(([{ Name, Node }]) => ({ Text: `Container ${Name} is unhealthy`, Hosts: [Node] }));
 
 /** As in DNS, a container without a health check counts. */
 const isHealthy = container => ['healthy', 'none'].includes(healthOf(container));

@@ -33,6 +33,9 @@ export class Ways {
   /** What last stood for the state of each host's ways. */
   #signs = new Map();
 
+  /** The host that serves the page. */
+  #self;
+
   /** Rises with every try. */
   version = 0;
 
@@ -47,6 +50,7 @@ export class Ways {
   /** @param nodes as /meshnet/nodes lists them, and `meshnet node ls` shows them */
   follow(nodes) {
     const self = nodes.find(node => node.Self)?.Id;
+    this.#self = self;
     const peers = nodes.filter(node => self && !node.Self && node.Status === 'alive');
     this.#down = new Map(peers.filter(peer => peer.Path === 'none').map(({ Id }) =>
       [keyOf(self, Id), { one: self, other: Id, lost: [{ what: 'Containers’ packets', from: self, to: Id }] }]));
@@ -82,7 +86,8 @@ export class Ways {
       const rows = await ask(`survey/ways/${host}`).catch(() => []);
       this.#triedAt.set(host, performance.now());
       if (rows.length === 0 && hosts().length > 1) {
-        this.#doubted.add(host);
+        // The fault may be on the way from here, which only this host can try.
+        this.#doubted.add(host).add(this.#self);
       }
 
       this.#take(host, rows, new Set(hosts().map(other => other.Id)));
