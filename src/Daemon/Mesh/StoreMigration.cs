@@ -1,5 +1,4 @@
 using MeshNet.Actors.Gossip;
-using MeshNet.Hosting.Addresses;
 using MeshNet.Hosting.Underlay;
 using MeshNet.Protocol;
 using MeshNet.Protocol.Lifecycle.Procedures;
