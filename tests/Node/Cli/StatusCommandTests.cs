@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
 using MeshNet.Protocol.Mesh;
