@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
-using MeshNet.Protocol.Keys;
 
 namespace MeshNet.Cli.Keys;
 
