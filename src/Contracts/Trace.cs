@@ -25,6 +25,11 @@ public sealed record TraceEnds(string Network, TraceEnd From, TraceEnd To, Trace
 /// <param name="Allowed">The destination's policy allows the connection.</param>
 public sealed record TraceConnection(string Port, bool Allowed)
 {
+    /// <summary>
+    /// The services to which the source, a client, is limited; null unless that denies the connection.
+    /// </summary>
+    public string? ClientLimit { get; init; }
+
     /// <summary>Why no server would take it, as the end of a sentence about the destination.</summary>
     public string? ListenerError { get; init; }
 
@@ -101,6 +106,9 @@ public sealed record TraceStation(
 
     /// <summary>Its policy restricts traffic from the other container.</summary>
     public bool RefusesPings { get; init; }
+
+    /// <summary>The services to which the other end, a client, is limited; null unless this is none of them.</summary>
+    public string? ClientLimit { get; init; }
 }
 
 /// <summary>The state of a container's network namespace.</summary>

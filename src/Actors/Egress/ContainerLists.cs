@@ -24,6 +24,7 @@ public static class ContainerLists
             container.Labels switch
             {
                 null or { Egress: null } => $"the option egress of network {networks}",
+                { MisspeltEgress: { } wrong } => $"the list that its misspelt label {Printable.Of(wrong)} gives it",
                 { IsEgressInherited: true } => $"what applies of its image's label {EgressList.Label}",
                 _ => $"its label {EgressList.Label}",
             },
@@ -33,6 +34,7 @@ public static class ContainerLists
             container.Links?.Links ?? [])
         {
             Id = container.Id,
+            IsMisspelt = container.Labels?.MisspeltEgress is not null,
             LookupRoutes = throughExit,
             Bypass = container.IsUnidentified ? null : FindBypass(container),
             Closed = container.IsUnidentified ? null : FindClosed(container),

@@ -49,16 +49,18 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
 
     public IEnumerable<Problem> RefusalNotices(IEnumerable<EgressContainer> containers, EgressSite site) =>
         from container in containers
-        let latest = _refused.GetValueOrDefault(container.Id).Lookups?.Latest
-        where time.Now - latest?.Time < ConnectionHistory.RefusalLifetime && container.List.Error is null
-        let name = latest!.Value.Name
-        let named = container.LabelWith(new(Subnet: null, IsInternet: true, Ports: null) { Name = name })
+        let refused = _refused.GetValueOrDefault(container.Id).Lookups
+        let names = refused?.Since(time.Now - ConnectionHistory.RefusalLifetime)
+        where names is [_, ..] && container.IsListReadable
+        let named = container.LabelWith(
+            names.Select(name => new EgressRule(Subnet: null, IsInternet: true, Ports: null) { Name = name }))
         let any = container.LabelWith(LookupRules.RulesFor(site.Resolvers.FirstOrDefault(IPAddress.Loopback)).First())
-        select EgressProblems.LookupRefused.Raise(container.Name, (container.Name, name, named, any));
+        select EgressProblems.LookupRefused.Raise(
+            container.Name, (container.Name, string.Join(", ", names), named, any));
 
     public IEnumerable<Problem> ConnectionNotices(IEnumerable<EgressContainer> containers) =>
         from container in containers
-        where _lastRefused.ContainsKey(container.Id) && container.List.Error is null
+        where _lastRefused.ContainsKey(container.Id) && container.IsListReadable
         let last = _lastRefused[container.Id]
         where time.Now - last.Time < ConnectionHistory.RefusalLifetime
         select EgressProblems.Refused.Raise(

@@ -12,8 +12,10 @@ internal static class ClientSteps
         string port = client.EdgePorts.IsEmpty
             ? $"{client.Port}"
             : $"{string.Join(" or ", client.EdgePorts)} (without an edge: {client.Port})";
+        ProblemType<(string client, string port)> notConnected =
+            client.Endpoint.Length == 0 ? TraceProblems.ClientNeverConnected : TraceProblems.ClientNotConnected;
         Problem? fault = !client.IsConfigured ? TraceProblems.ClientNotConfigured.Raise(name, name)
-            : !client.IsConnected ? TraceProblems.ClientNotConnected.Raise(name, (client: name, port))
+            : !client.IsConnected ? notConnected.Raise(name, (client: name, port))
             : EndpointCheck.Port(half);
 
         // NAT on the link to an edge hides the device's own address.
@@ -23,7 +25,21 @@ internal static class ClientSteps
     }
 
     /// <summary>No ping can be sent from the device, so the container's pings test both directions, and the policy is read from the replica.</summary>
-    public static IEnumerable<TraceStep> Policy(TraceHalf? from, TraceHalf? to) => from?.Client is not null && (to?.Own ?? from.Peer).RefusesPings
-        ? [TraceStep.Of(from.Peer.Node, $"policy of {from.Peer.Name}", "", TraceProblems.PingsDenied.Raise(from.Peer.Name, (peer: from.Peer.Name, container: from.Own.Name)))]
-        : [];
+    public static IEnumerable<TraceStep> Policy(TraceHalf? from, TraceHalf? to)
+    {
+        if (from?.Client is null || !(to?.Own ?? from.Peer).RefusesPings)
+        {
+            return [];
+        }
+
+        (string client, string peer) = (from.Own.Name, from.Peer.Name);
+        if (from.Peer.ClientLimit is { } limit)
+        {
+            Problem limited = TraceProblems.ClientLimited.Raise(client, (client, limit, peer));
+            return [TraceStep.Of(from.Node, $"limit of {client}", "", limited)];
+        }
+
+        Problem denied = TraceProblems.PingsDenied.Raise(peer, (peer, container: client));
+        return [TraceStep.Of(from.Peer.Node, $"policy of {peer}", "", denied)];
+    }
 }

@@ -35,11 +35,14 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
         Problem? cause = known switch
         {
             _ when check.HasConnected => null,
+            { ClientLimit: { } limit } => TraceProblems.ClientLimited.Raise(
+                from.Name, (from.Name, limit, $"{tried} of {to.Name}")),
             { Allowed: false } when isEnforced => TraceProblems.PortDenied.Raise(to.Name, (to.Name, tried, from.Name)),
             { ListenerError: { } reason } => TraceProblems.NotListening.Raise(to.Name, (to.Name, reason)),
             _ => null,
         };
-        ConnectionCheck explained = cause is null ? check : new(TraceStep.Of(to.Node, check.Step.Matter, "", cause));
+        string node = known?.ClientLimit is null ? to.Node : from.Node;
+        ConnectionCheck explained = cause is null ? check : new(TraceStep.Of(node, check.Step.Matter, "", cause));
         return explained with { IsAllowed = known is not { Allowed: false } };
     }
 

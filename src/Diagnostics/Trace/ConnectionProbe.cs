@@ -70,12 +70,13 @@ public sealed class ConnectionProbe(
         }
     }
 
-    /// <summary>The ports of the server's rules, those in use first, and of those TCP, which can be tested.</summary>
-    private static IEnumerable<PortRange> Candidates(EndpointView server, int process)
+    /// <summary>The ports of both ends' rules, those in use first, and of those TCP, which can be tested.</summary>
+    private static IEnumerable<PortRange> Candidates(TracePair pair, int process)
     {
         PortRange[] ruled =
         [
-            .. (server.Record.Allow ?? []).Where(rule => rule.Protocol.Length > 0)
+            .. (pair.To.Record.Allow ?? []).Concat(Destinations.RulesFor(pair.From, pair.To) ?? [])
+                .Where(rule => rule.Protocol.Length > 0)
                 .OrderBy(rule => rule.Protocol != "tcp")
                 .Select(rule => rule.Ports),
         ];
@@ -92,7 +93,7 @@ public sealed class ConnectionProbe(
     {
         NetworkPolicy policy = new(pair.Network);
         int server = await ProcessOfAsync(pair.To).ConfigureAwait(false);
-        PortRange port = given ?? Candidates(pair.To, server).FirstOrDefault(IsAllowed);
+        PortRange port = given ?? Candidates(pair, server).FirstOrDefault(IsAllowed);
         if (port == default)
         {
             return new("", Allowed: false);
@@ -100,6 +101,11 @@ public sealed class ConnectionProbe(
 
         IPAddress address = IPAddress.Parse(pair.Network.Record.TextOf(pair.To.Address));
         TraceConnection known = new($"{port}", IsAllowed(port));
+        if (!Destinations.Allow(pair.From, pair.To, port.Protocol, port.First))
+        {
+            known = known with { ClientLimit = Destinations.ToText(pair.From.Record.Client!.Destinations) };
+        }
+
         if (server != 0 && port.Protocol != "sctp")
         {
             ImmutableArray<IPEndPoint> sockets = ListeningSockets.Of(server, port.Protocol);

@@ -67,10 +67,17 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
         HostPaths paths = new(view);
         VxlanRoute? path = to.Owner != view.Self && view.Nodes.ContainsKey(to.Owner) ? paths.To(to.Owner, network.IsEncrypted) : null;
         TraceStation peer = Endpoint(view, plan, names, to);
+        if (Destinations.RulesFor(from, to)?.Any() == false)
+        {
+            peer = peer with { ClientLimit = Destinations.ToText(from.Record.Client!.Destinations) };
+        }
+
+        // A dry run does not lift a client's limit.
+        bool refusesPings = isPolicyDryRun ? !Destinations.Allow(to, from, "", 0) : !policy.AllowsAll(to, from);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
             ClientKey = from.Record.Client?.Key,
-            OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = !isPolicyDryRun && !policy.AllowsAll(to, from) },
+            OwnTraceEndpoint = Endpoint(view, plan, names, from) with { RefusesPings = refusesPings },
             PeerTraceEndpoint = peer with { RefusesPings = !policy.AllowsAll(from, to), Error = (path as VxlanRoute.None)?.Reason ?? peer.Error },
             PeerVtep = (path as VxlanRoute.Plain)?.Vtep ?? (path as VxlanRoute.Tunnelled)?.Vtep,
             OwnVtep = path is VxlanRoute.Plain ? paths.LinkBetween(view.Self, to.Owner)?.Local : null,

@@ -111,6 +111,9 @@ public static class TraceProblems
         "client-not-connected", Severity.Critical, "client {client} has had no handshake for 3 minutes",
         Remedy.Steps("switch its tunnel on, and open UDP {port} in the firewalls before its host"));
 
+    public static readonly ProblemType<(string client, string port)> ClientNeverConnected =
+        ClientNotConnected with { Message = "its host has seen no handshake from client {client} yet" };
+
     public static readonly ProblemType<string> ClientSilent = new(
         "client-silent", Severity.Warning, "client {client} does not answer pings", Remedy.Steps("wake the device, and allow pings in its firewall"));
 
@@ -126,12 +129,16 @@ public static class TraceProblems
 
     public static readonly ProblemType<(string peer, string container)> PingsDenied = new(
         PortDenied,
-        "{peer} denies pings from {container}, by its label, its network's icc=false or a client's --to, so the path "
-            + "cannot be probed",
+        "{peer} denies pings from {container}, by its label or its network's icc=false, so the path cannot be probed",
         Remedy.Inspect("meshnet policy ls"))
     {
         Severity = Severity.Warning,
     };
+
+    public static readonly ProblemType<(string client, string limit, string destination)> ClientLimited = new(
+        PortDenied,
+        "client {client} was added with --to '{limit}', which does not include {destination}",
+        Remedy.Steps("to change that, run 'meshnet client rm {client}', and add it again"));
 
     public static readonly ProblemType<(string container, string reason)> NotListening = new(
         "port-not-listening", Severity.Critical, "{container} {reason}",

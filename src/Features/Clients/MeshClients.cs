@@ -7,6 +7,7 @@ using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Edges;
+using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Clients;
@@ -24,6 +25,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     public async Task<ClientConfiguration> AddAsync(ClientRequest request, CancellationToken cancellation)
     {
         AddClient asked = Read(request) with { Destinations = ReadDestinations(request.To) };
+        asked = Unqualify(asked, await ViewAsync(cancellation).ConfigureAwait(false));
         (string endpoint, string? edge) = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
 
         // Not cancelled from here on: a client whose configuration nobody has would only block its name.
@@ -103,7 +105,20 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         ? []
         : Destinations.Parse(text) ?? throw ControlException.BadRequest(
             $"'{Printable.Shorten(Printable.Of(text))}' is not a list of services: write each name with its ports, as "
-            + $"in 'photos tcp/80,443, wiki', and at most {AllowLabel.RulesMax} names or ports");
+            + $"in 'photos:80,443, game udp/27015, wiki', and at most {AllowLabel.RulesMax} names or ports");
+
+    /// <summary>An unknown network is left to the mesh, which refuses it.</summary>
+    private static AddClient Unqualify(AddClient asked, MeshView view)
+    {
+        NetworkView[] open = [.. view.Networks.Values.WhereOpen()];
+        IEnumerable<NetworkView?> named = asked.Networks.Select(name => open.OpenByName(name) ?? open.ById(name));
+        NetworkView[] networks = [.. named.OfType<NetworkView>().DistinctBy(network => network.Id)];
+        (AllowRule Rule, string? Error)[] read =
+            [.. asked.Destinations.Select(rule => Destinations.Unqualify(rule, networks, view))];
+        return read.Select(one => one.Error).OfType<string>().FirstOrDefault() is { } error
+            ? throw ControlException.BadRequest(error)
+            : asked with { Destinations = [.. read.Select(one => one.Rule)] };
+    }
 
     private static ClientConfiguration Configuration(MeshView view, ClientView client, WireGuardKey hostKey, string endpoint)
     {
@@ -135,9 +150,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         $"{client.Record.Key}",
         client.Record.Expires?.UtcDateTime)
     {
-        To = client.Record.Destinations is { IsEmpty: false } rules
-            ? string.Join(", ", rules.Select(Destinations.ToText))
-            : null,
+        To = client.Record.Destinations is { IsEmpty: false } rules ? Destinations.ToText(rules) : null,
         Traffic = traffic is null ? null : new(traffic.LastHandshake?.UtcDateTime, traffic.Received, traffic.Sent),
     };
 

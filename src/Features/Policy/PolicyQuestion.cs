@@ -55,7 +55,7 @@ public static class PolicyQuestion
                     + $"--label '{EngineNames.AllowLabel}={string.Join(", ", Allowing())}'");
         if (!Destinations.Allow(caller, called, wanted.Protocol, wanted.First))
         {
-            string limits = string.Join(", ", caller.Record.Client!.Destinations.Select(Destinations.ToText));
+            string limits = Destinations.ToText(caller.Record.Client!.Destinations);
             string reason = $"client {answer.From} is limited to {limits}. To change that, remove it and add it again";
             return answer with { Allowed = false, Reason = reason };
         }
@@ -97,6 +97,9 @@ public static class PolicyQuestion
         null when network.Record.DriverOptions.Icc =>
             $"network {network.Record.Name} has a policy's label, which closes it, and {name} has none of its own",
         null => $"network {network.Record.Name} has icc=false, and {name} has no label {EngineNames.AllowLabel}",
+        { IsEmpty: true } when called.Record.Labels.Find(ContainerLabels.MisspeltAllow) is { } wrong =>
+            $"{name} has the label {Printable.Of(wrong)}, which looks like a misspelt {EngineNames.AllowLabel} and so "
+                + "allows nothing",
         { IsEmpty: true } => $"the label {EngineNames.AllowLabel} of {name} allows nothing",
         { } rules => $"the label {EngineNames.AllowLabel} of {name} allows only {string.Join(", ", rules)}",
     };

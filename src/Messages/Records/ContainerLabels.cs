@@ -23,6 +23,11 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// <summary>A host adds this label with its ports that lead to a container, as "8080/tcp,53/udp".</summary>
     public const string Published = "meshnet.published";
 
+    /// <summary>
+    /// A host adds this label, with the wrong key, for a container that a misspelt policy has closed.
+    /// </summary>
+    public const string MisspeltAllow = "meshnet.misspelt-allow";
+
     private readonly byte[]? _encoded;
 
     private ContainerLabels(byte[] encoded) => _encoded = encoded;

@@ -14,6 +14,12 @@ public sealed record EgressContainer(
 {
     public string Id { get; init; } = "";
 
+    /// <summary>Its label's key is misspelt, so its list is empty.</summary>
+    public bool IsMisspelt { get; init; }
+
+    /// <summary>If it is not, that is the cause of every refusal, and has a problem of its own.</summary>
+    public bool IsListReadable => List.Error is null && !IsMisspelt;
+
     /// <summary>How the container can bypass its list; null if it cannot.</summary>
     public string? Bypass { get; init; }
 
@@ -37,9 +43,10 @@ public sealed record EgressContainer(
     /// <summary>Says why a name that is not on the list does not resolve.</summary>
     public string ExplainRefusedLookup(string name, PortRange port) =>
         $"it may not look the name up, because {Source} is '{List}'. To allow it, create the container again with "
-        + $"--label '{LabelWith(new(Subnet: null, IsInternet: true, port) { Name = name })}'";
+        + $"--label '{LabelWith(new EgressRule(Subnet: null, IsInternet: true, port) { Name = name })}'";
 
-    public string LabelWith(EgressRule added) => $"{EgressList.Label}={new EgressList([.. List.Rules, added])}";
+    public string LabelWith(params IEnumerable<EgressRule> added) =>
+        $"{EgressList.Label}={new EgressList([.. List.Rules, .. added])}";
 
     /// <summary>Says what the kernel's rules do with a new connection, and why.</summary>
     /// <param name="name">The domain name that resolved to the address, if any.</param>

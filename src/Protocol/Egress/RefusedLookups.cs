@@ -10,13 +10,19 @@ public sealed class RefusedLookups
     /// </limit>
     public const int NamesMax = 64;
 
+    /// <limit of="Containers" beyond="the oldest are left out">
+    /// Refused names that status suggests for a container
+    /// </limit>
+    public const int RecentMax = 8;
+
     /// <summary>Stands for a name that no list could have, so that no lookup puts other text into a report.</summary>
     private const string Invalid = "an invalid name";
 
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, DateTimeOffset> _recent = new(StringComparer.Ordinal);
 
-    /// <summary>The latest name that a list could allow. Programs do without reverse lookups.</summary>
-    public (string Name, DateTimeOffset Time)? Latest { get; private set; }
+    /// <summary>The latest names that a list could allow, sorted. Programs do without reverse lookups.</summary>
+    public string[] Since(DateTimeOffset time) => [.. _recent.Where(one => one.Value > time).Select(one => one.Key)];
 
     public void Add(string name, DateTimeOffset now)
     {
@@ -28,7 +34,12 @@ public sealed class RefusedLookups
 
         if (shown != Invalid && ReverseName.Read(name) is null)
         {
-            Latest = (name, now);
+            _recent[name] = now;
+        }
+
+        if (_recent.Count > RecentMax)
+        {
+            _recent.Remove(_recent.MinBy(one => one.Value).Key);
         }
     }
 

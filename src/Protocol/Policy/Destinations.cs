@@ -4,7 +4,8 @@ namespace MeshNet.Protocol.Policy;
 
 /// <summary>
 /// The services to which a client is limited. They are written like the entries of <c>meshnet.allow</c> without
-/// <c>from:</c>, and each rule's <see cref="AllowRule.From"/> names a destination: "photos tcp/80,443, wiki".
+/// <c>from:</c>, and each rule's <see cref="AllowRule.From"/> names a destination: "photos tcp/80,443, wiki". A colon
+/// may stand before the ports, as in a URL.
 /// </summary>
 public static class Destinations
 {
@@ -15,6 +16,9 @@ public static class Destinations
     public static ValueArray<AllowRule>? Parse(string text)
     {
         IEnumerable<string> parts = text.Split(',', StringSplitOptions.TrimEntries)
+            .Select(part => part.Split(':', 2) is [var name, var ports] && AllowLabel.StartsWithPort(ports)
+                ? $"{name} {ports}"
+                : part)
             .Select(part => AllowLabel.StartsWithPort(part) ? part : AllowLabel.From + part);
         (ImmutableArray<AllowRule> rules, string? problem) =
             text.Length <= LengthMax ? AllowLabel.Read(string.Join(',', parts)) : ([], null);
@@ -23,7 +27,48 @@ public static class Destinations
             : default(ValueArray<AllowRule>?);
     }
 
-    public static string ToText(AllowRule rule) => $"{rule}"[AllowLabel.From.Length..];
+    /// <summary>
+    /// Shortens a name as the device resolves it, such as photos.home.meshnet.internal, to the container's.
+    /// </summary>
+    /// <param name="networks">The client's.</param>
+    /// <returns>The rule to store, or why there is none.</returns>
+    public static (AllowRule Rule, string? Error) Unqualify(AllowRule rule, NetworkView[] networks, MeshView view)
+    {
+        const string Suffix = $".{NameTable.Domain}";
+        string name = rule.From.EndsWith(Suffix, StringComparison.Ordinal) ? rule.From[..^Suffix.Length] : rule.From;
+        NetworkView? named = view.Networks.Values.Where(one => !one.Closing && IsIn(name, one))
+            .MaxBy(one => one.Record.Name.Length);
+        if (networks.Any(network => Matching(rule, new(network)).Any()))
+        {
+            return (rule, null);
+        }
+
+        string bare = $"{NetworkNames.Bare(named is null ? name : name[..^(named.Record.Name.Length + 1)])}";
+        string? error = named switch
+        {
+            null => null,
+            _ when networks.All(own => own.Id != named.Id) =>
+                $"{rule.From} is in network {named.Record.Name}, which the client lacks: add it with --network",
+            _ when networks.Length > 1 =>
+                $"a name covers all of the client's networks: write {bare} instead of {rule.From}, or give only "
+                    + $"--network {named.Record.Name}",
+            _ => null,
+        };
+        return (rule with { From = bare }, error);
+
+        static bool IsIn(string name, NetworkView network) =>
+            name.EndsWith($".{NameComparer.Fold(network.Record.Name)}", StringComparison.Ordinal);
+    }
+
+    /// <summary>A limited client's rules that name a container; null for any other sender.</summary>
+    public static IEnumerable<AllowRule>? RulesFor(EndpointView from, EndpointView to) =>
+        from.Record.Client is { Destinations.IsEmpty: false } client
+            ? client.Destinations.Where(rule => NameIndex.NamesOf(to).Contains(rule.From))
+            : null;
+
+    public static string ToText(ValueArray<AllowRule> rules) => string.Join(", ", rules.Select(ToText));
+
+    private static string ToText(AllowRule rule) => $"{rule}"[AllowLabel.From.Length..];
 
     /// <summary>The containers that have a rule's name, healthy or not.</summary>
     public static IEnumerable<EndpointView> Matching(AllowRule rule, NetworkNames network) =>
@@ -32,9 +77,7 @@ public static class Destinations
     /// <summary>False only for a limited client, and a container or port that is not among its destinations.</summary>
     /// <param name="protocol">Empty asks about all traffic, which pings require.</param>
     public static bool Allow(EndpointView from, EndpointView to, string protocol, ushort port) =>
-        from.Record.Client is not { Destinations.IsEmpty: false } client
-        || client.Destinations.Any(rule => NameIndex.NamesOf(to).Contains(rule.From)
-            && (rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port)));
+        RulesFor(from, to)?.Any(rule => rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port)) ?? true;
 
     /// <summary>A sentence that says what a new client can reach.</summary>
     public static string Describe(ClientView client)
@@ -60,7 +103,10 @@ public static class Destinations
             .. rules.Where(rule => !names.Any(network => Matching(rule, network).Any()))
                 .Select(rule => rule.From).Distinct(),
         ];
-        string warning = absent.Length == 0 ? "" : $" No container there is named {Printable.List(absent)} now.";
-        return $"{client.Name} is limited to {string.Join(", ", rules.Select(ToText))} in {place}.{warning}";
+        string warning = absent.Length == 0
+            ? ""
+            : $" Warning: no container in {place} is named {Printable.List(absent)}, so that allows nothing "
+                + $"until one is. If it is a mistake, run 'meshnet client rm {client.Name}'.";
+        return $"{client.Name} is limited to {ToText(rules)} in {place}.{warning}";
     }
 }

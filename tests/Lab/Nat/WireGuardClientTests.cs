@@ -105,7 +105,7 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
 
     private async Task SharesOneService()
     {
-        await Connect("friend", "--network=shop,secret,wide", "--to", "web tcp/80", "--to", "photos");
+        await Connect("friend", "--network=shop,secret,wide", "--to", "web:80", "--to", "photos");
         await Fetches("friend", "web.shop.meshnet.internal", "web1");
         string web1 = await Nat[Other].AddressOf("web1", "shop");
         string c2 = await Nat.AddressOf(Other);
@@ -120,6 +120,10 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
         CommandResult explained = await Nat[Other].MeshNet("policy", "explain", "friend", "c2", "80");
         Assert.Contains("limited to web tcp/80, photos", explained.Stdout + explained.Stderr, StringComparison.Ordinal);
 
+        (await Nat[Other].MeshNet("trace", "friend", "c2")).Complains("photos', which does not include c2");
+        (await Nat[Other].MeshNet("trace", "friend", "web1:81")).Complains("does not include 81/tcp of web1");
+        Assert.True((await Nat[Other].MeshNet("trace", "friend", "web1")).Ok);
+
         await Nat.Serve(Other, "photos", "--network", "secret");
         await Fetches("friend", "photos.meshnet.internal", "photos", "-4");
         await Fetches("friend", "photos.meshnet.internal", "photos", "-6");
@@ -132,6 +136,12 @@ public sealed partial class WireGuardClientTests(WireGuardClientTests.Sites site
 
     private async Task RefusesBadInput()
     {
+        CommandResult qualified = await Add(Gateway, "tablet", "--network", "wide", "--to", "c2.wide:80, c9");
+        Assert.Contains("to c2 tcp/80, c9 in wide. Warning: no container in wide is named c9", qualified.Stderr);
+        (await Nat[Gateway].MeshNet("trace", "tablet", "c2")).Complains("no handshake from client tablet yet");
+        _ = (await Nat[Gateway].MeshNet("client", "rm", "tablet")).Output;
+        (await Add(Gateway, "tablet", "--network", "wide", "--to", "web.shop")).Complains("add it with --network");
+        (await Add(Gateway, "tablet", "--network=wide,shop", "--to", "web.shop")).Complains("write web instead");
         (await Add(Gateway, "tablet", "--network", "wide", "--to", "")).Complains("not a list of services");
         (await Add(Other, "Laptop", "--network", "other")).Complains("already exists, on host docker-node1");
         (await Add(Gateway, "c2", "--network", NatLab.Network)).Complains("already exists in network wide");

@@ -29,6 +29,7 @@ public sealed class ClosedByDefaultTests : IAsyncLifetime
             docker commit -c 'LABEL meshnet.egress=internet meshnet.allow=80 meshnet.ingress=8099:80' base loose
             docker run -d --name inherits --network jail loose httpd -f -h /etc
             docker run -d --name misspelt --network {NatLab.Network} -l meshnet.egres=internet {Serve}
+            docker run -d --name shut --network {NatLab.Network} -l meshnet.alow=80 -l meshnet.egress=none {Serve}
             docker run -d --name visitor --network labelled {Serve}
             docker run -d --name trusts -h trusts --network jail -l meshnet.trust-image=true loose httpd -f -h /etc
             """);
@@ -47,6 +48,12 @@ public sealed class ClosedByDefaultTests : IAsyncLifetime
             "meshnet status | grep -o -e 'inherits has these.*ingress' -e 'label meshnet.egres is not known' | sort",
             "inherits has these labels from its image, so they open nothing: "
                 + "meshnet.allow, meshnet.egress, meshnet.ingress\nlabel meshnet.egres is not known");
+        await Run(Server, "meshnet policy explain misspelt shut 80 2>&1 | grep 'label meshnet.alow, which looks like'");
+        await Run(Server, "for c in misspelt shut; do ! docker exec $c sh -c 'curl a.example; curl b.example'; done");
+        await Becomes(
+            Server,
+            "meshnet status | grep -o '[a-z]* may not look up.*example\\. '",
+            "shut may not look up a.example, b.example.");
     }
 
     [Fact]

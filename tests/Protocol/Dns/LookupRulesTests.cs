@@ -54,8 +54,12 @@ public sealed class LookupRulesTests
         RefusedLookups refused = new();
         string[] names = ["a.example", "<b>.example", "1.0.0.10.in-addr.arpa"];
         Array.ForEach(names, name => refused.Add(name, DateTimeOffset.UnixEpoch));
-        Assert.Equal("a.example", refused.Latest?.Name);
+        Assert.Equal(["a.example"], refused.Since(DateTimeOffset.MinValue));
         Assert.Equal([names[2], names[0], "an invalid name"], refused.Take().Select(one => one.Key));
+        refused.Add("b.example", DateTimeOffset.UnixEpoch.AddSeconds(1));
+        Assert.Equal(["a.example", "b.example"], refused.Since(DateTimeOffset.MinValue));
+        Assert.Equal(["b.example"], refused.Since(DateTimeOffset.UnixEpoch));
+        _ = refused.Take();
 
         for (int number = 0; number <= RefusedLookups.NamesMax; number++)
         {

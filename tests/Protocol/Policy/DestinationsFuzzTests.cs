@@ -13,7 +13,9 @@ public sealed class DestinationsFuzzTests
     [InlineData("*", null)]
     [InlineData("tcp/80", null)]
     [InlineData("photos, 80", null)]
-    [InlineData("photos:80", null)]
+    [InlineData("photos:80,443, dns:53/udp", "photos tcp/80, photos tcp/443, dns udp/53")]
+    [InlineData("http://photos:80", null)]
+    [InlineData(":80", null)]
     [InlineData("photos http", null)]
     [InlineData("from:photos", null)]
     [InlineData("10.0.0.0/8", null)]
@@ -33,5 +35,5 @@ public sealed class DestinationsFuzzTests
     }
 
     private static string? Rewritten(string text) =>
-        Destinations.Parse(text) is { } rules ? string.Join(", ", rules.Select(Destinations.ToText)) : null;
+        Destinations.Parse(text) is { } rules ? Destinations.ToText(rules) : null;
 }

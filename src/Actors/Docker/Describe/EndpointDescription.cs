@@ -98,6 +98,11 @@ public static class EndpointDescription
             labels = labels.With(ContainerLabels.Ipv6Off, "true");
         }
 
+        if (container.Labels.TryGetValue(EffectiveLabels.Misspelt + EngineNames.AllowLabel, out string? wrong))
+        {
+            labels = labels.With(ContainerLabels.MisspeltAllow, Printable.Shorten(wrong));
+        }
+
         // The chosen ports count even before they are open, so that a restart of the daemon changes no record.
         IEnumerable<EnginePort> chosen = container.Ports.Concat(request?.Ports ?? []).Where(port => !port.IsRandom);
         string published = PublishedBy(chosen.Concat(container.ListedPorts));

@@ -17,6 +17,7 @@ internal sealed class BootLabels(IDurableStore store)
         EgressList.Label, WatchLabel.Name, ComposeNames.ProjectLabel, ComposeNames.ServiceLabel,
         EngineNames.ServiceLabel, EngineNames.VipLabel, EngineNames.AllowLabel,
         EffectiveLabels.Inherited + EgressList.Label, EffectiveLabels.Inherited + EngineNames.AllowLabel,
+        EffectiveLabels.Misspelt + EgressList.Label,
     ];
 
     private readonly ContainerRows<ImmutableSortedDictionary<string, string>> _rows =

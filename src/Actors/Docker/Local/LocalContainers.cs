@@ -118,6 +118,9 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Pro
 {
     public string? Allow { get; init; }
 
+    /// <summary>The key that was taken for a misspelt <c>meshnet.egress</c>, if any.</summary>
+    public string? MisspeltEgress { get; init; }
+
     /// <summary>The list is the image's, so it narrows those of the networks instead of replacing them.</summary>
     public bool IsEgressInherited { get; init; }
 
@@ -134,6 +137,7 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Pro
         return new(list, WatchLabel.Read(labels) == true, labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""))
         {
             Allow = labels.GetValueOrDefault(EngineNames.AllowLabel),
+            MisspeltEgress = labels.GetValueOrDefault(EffectiveLabels.Misspelt + EgressList.Label),
             IsEgressInherited = isInherited,
         };
     }
