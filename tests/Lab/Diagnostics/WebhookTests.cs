@@ -1,3 +1,9 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace MeshNet.Lab.Tests;
@@ -53,6 +59,57 @@ public sealed class WebhookTests : IAsyncLifetime
         Assert.Single(all, post => post.StartsWith("Problem") && post.Contains("[host-unreachable]"));
         Assert.DoesNotContain(all, post => post.Contains("stopped"));
         Assert.DoesNotContain(Secret, first.Log + await first.AskMesh("config"), StringComparison.Ordinal);
+    }
+
+    [LongFact]
+    public async Task Over_HTTPS_a_message_goes_only_to_a_server_that_the_host_trusts()
+    {
+        LabHost host = _lab.Hosts[0];
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        CertificateRequest request = new("CN=hook", key, HashAlgorithmName.SHA256);
+        SubjectAlternativeNameBuilder names = new();
+        names.AddIpAddress(IPAddress.Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        using Socket server = await NamespaceSocket.OpenTcp(host.NetworkNamespace);
+        server.Bind(new IPEndPoint(IPAddress.Loopback, 8443));
+        server.Listen();
+        await Restart($"echo 'meshnet.webhook = \"https://127.0.0.1:8443/{Secret}\"' >>/etc/meshnet/meshnet.conf");
+
+        Task<string> refused = Receive(server, certificate);
+        (await host.MeshNet("webhook", "test")).Complains("check the server's certificate");
+        Assert.DoesNotContain(Secret, await refused, StringComparison.Ordinal);
+
+        await Restart($"echo '{certificate.ExportCertificatePem()}' >>/etc/ssl/certs/ca-certificates.crt");
+        Task<string> accepted = Receive(server, certificate);
+        _ = (await host.MeshNet("webhook", "test")).Output;
+        Assert.StartsWith($"POST /{Secret} ", await accepted, StringComparison.Ordinal);
+
+        async Task Restart(string change)
+        {
+            _ = (await host.Exec("sh", "-ec", change)).Output;
+            await Daemon("stop", host);
+            await Daemon("start", host);
+        }
+    }
+
+    /// <returns>The start of one request, or why TLS has failed.</returns>
+    private static async Task<string> Receive(Socket server, X509Certificate2 certificate)
+    {
+        await using SslStream stream = new(new NetworkStream(await server.AcceptAsync(), ownsSocket: true));
+        try
+        {
+            await stream.AuthenticateAsServerAsync(certificate);
+            byte[] request = new byte[8192];
+            int length = await stream.ReadAsync(request);
+            await stream.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+            return Encoding.UTF8.GetString(request, 0, length);
+        }
+        catch (Exception failure) when (failure is AuthenticationException or IOException)
+        {
+            return failure.Message;
+        }
     }
 
     private static IEnumerable<string> PostsOf(LabHost host) => File.ReadAllLines($"{host.Root}/tmp/hook/posts")

@@ -58,6 +58,29 @@ public sealed class DiscoveryTests(DockerLab lab) : LabTest(lab)
     }
 
     [TraefikFact(isLong: true)]
+    public async Task A_move_without_a_healthcheck_loses_no_request_through_Traefik()
+    {
+        await CreateNetworkEverywhere("demo");
+        string[] service = ["--network", "demo", "--expose", "80", "--label", "meshnet.service=shop"];
+        await Start(Node2, service);
+        await StartTraefik(containers: 1, "label=traefik.enable");
+        await Serves(2);
+
+        Task<CommandResult> load = Node1.In(
+            "traefik", "sh", "-c", "until [ -e /tmp/end ]; do curl -sS -m 2 localhost 2>&1; sleep 0.02; done");
+        await Start(Node3, service);
+        await Eventually.Prints(
+            "the new container listens",
+            () => Node2.Exec("sh", "-c", "meshnet endpoint ls | grep shop3 | grep -vE '(joining|not-listening)$'"),
+            _ => true);
+        _ = (await Node2.Docker("stop", "shop2")).Output;
+        await Serves(3);
+        _ = (await Node1.In("traefik", "touch", "/tmp/end")).Output;
+
+        Assert.Equal(["shop2", "shop3"], (await load).Lines.Distinct());
+    }
+
+    [TraefikFact(isLong: true)]
     public async Task Traefik_routes_to_a_container_in_another_s_network_stack()
     {
         await CreateNetworkEverywhere("demo");
