@@ -29,6 +29,14 @@ public sealed class SeedTests
         Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
     }
 
+    [Fact]
+    public void Histories_with_restores_and_clones_hold_every_invariant()
+    {
+        Tally tally = SeedRunner.Run(
+            1, Effort.Of(6), nodes: 3, Broken.NoneWithCopies, jobs: 1, outcome => outcome.Violation is not null);
+        Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
+    }
+
     /// <summary>Seeds that once found a violation.</summary>
     [Theory]
     [InlineData(226631158, 9)] // A host leaves, and the key is rotated before it hears the acknowledgement.

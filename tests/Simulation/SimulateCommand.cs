@@ -30,6 +30,9 @@ internal static class SimulateCommand
 
     private static readonly Option<bool> Nat = new("--nat") { Description = "Put hosts into sites behind NATs and firewalls, and check the paths" };
 
+    private static readonly Option<bool> Copies =
+        new("--copies") { Description = "Restore or clone a host in each history, amid partitions" };
+
     private static readonly Option<bool> Trace = new("--trace") { Description = "With --seed: print every delivery, and what every host believes at the end" };
 
     private static readonly Option<string> Scenario = new("--scenario") { Description = "Run the scenario of this name; 'list' names them", DefaultValueFactory = _ => "" };
@@ -56,7 +59,7 @@ internal static class SimulateCommand
     {
         RootCommand root = new("Simulates whole clusters of MeshNet's real actors in virtual time, under faults, and checks its invariants.")
         {
-            Seeds, Nodes, BaseSeed, Seed, Nat, Trace, Scenario, Sabotage, Coincidences, Sample, Jobs,
+            Seeds, Nodes, BaseSeed, Seed, Nat, Copies, Trace, Scenario, Sabotage, Coincidences, Sample, Jobs,
         };
         root.SetAction(Run);
         return root;
@@ -95,6 +98,7 @@ internal static class SimulateCommand
         }
 
         Broken none = parsed.GetValue(Nat) ? Broken.NoneWithSites : Broken.None;
+        none = parsed.GetValue(Copies) ? Broken.NoneWithCopies : none;
         return parsed.GetValue(Seed) is { } one ? RunOne(one, nodes, none, parsed.GetValue(Trace)) : RunMany(first, seeds, sizes, none, parsed.GetValue(Jobs));
     }
 

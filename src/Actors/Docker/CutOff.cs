@@ -2,7 +2,7 @@ namespace MeshNet.Actors.Docker;
 
 /// <summary>
 /// Finds containers that Docker has on mesh networks but the mesh has no endpoint for, because this host was removed and rejoined or lost its state database. Their
-/// interfaces are gone or dead, and only a restart replaces them.
+/// interfaces are gone or dead, and only a restart or a new connection replaces them.
 /// </summary>
 internal sealed class CutOff
 {
@@ -11,8 +11,11 @@ internal sealed class CutOff
     private ImmutableSortedSet<string> _suspected = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _containers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
+    public ImmutableArray<CutOffContainer> Found { get; private set; } = [];
+
     /// <summary>One per container and network.</summary>
-    public ImmutableArray<Problem> Problems { get; private set; } = [];
+    public IEnumerable<Problem> Problems =>
+        Found.Select(one => DockerProblems.CutOff.Raise(one.Name, (container: one.Name, network: one.Network)));
 
     /// <summary>Whether any of these containers is cut off.</summary>
     public bool Has(ImmutableSortedSet<string> containers) => !_containers.Intersect(containers).IsEmpty;
@@ -43,10 +46,17 @@ internal sealed class CutOff
             listing.Ours.Where(network => !network.Attachments.IsEmpty && !view.Bindings.ContainsKey(network.Id)).Select(network => network.Id));
         _suspected = _suspected.Clear().Union(unknown.Select(pair => pair.Attachment.EndpointId));
         _containers = _containers.Clear().Union(certain.Select(pair => pair.Attachment.ContainerId));
-        Problems = [.. certain.Select(pair => DockerProblems.CutOff.Raise(pair.Attachment.ContainerName, (container: pair.Attachment.ContainerName, network: pair.Network.Name)))];
+        Found =
+        [
+            .. from pair in certain
+               let one = pair.Attachment
+               select new CutOffContainer(one.ContainerId, one.ContainerName, pair.Network.Name, one.EndpointId),
+        ];
         return isOpen;
     }
 
     private static bool IsKnown(MeshView view, NetworkId network, EngineAttachment attachment) =>
         view.Networks[network].Endpoints.TryGetValue(EndpointId.Parse(attachment.EndpointId), out EndpointView? endpoint) && endpoint.Owner == view.Self;
 }
+
+internal sealed record CutOffContainer(string Id, string Name, string Network, string EndpointId);

@@ -35,6 +35,7 @@ public sealed class DockerActor : WorkQueueActor
     private readonly IActorRef _labels;
     private readonly IActorRef _references;
     private readonly IActorRef _repair;
+    private readonly IActorRef _reconnect;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
 
@@ -63,6 +64,7 @@ public sealed class DockerActor : WorkQueueActor
         _options = options;
         _log = Context.GetLogger();
         _repair = Child("repair", () => new RepairActor(engine, processes, store, options));
+        _reconnect = Child("reconnect", () => new ReconnectActor(engine, processes, store, options));
         _references = Child("references", () => new ReferencesActor(mesh.Mesh, _repair));
         _labels = Child("labels", () => new LabelsActor(engine, processes, mesh, options));
         IActorRef inspector = Child("inspect", () => new InspectActor(engine, options));
@@ -361,6 +363,7 @@ public sealed class DockerActor : WorkQueueActor
         Publish(complete);
         _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
+        _reconnect.Tell(new CutOffListed(_view!.Self, listed.Listing.Engine.RootDirectory, _cutOff.Found));
         ReportProblems();
         if (isOpen)
         {

@@ -46,6 +46,9 @@ public interface IEngine
     /// <summary>Connects a container, running or not, to a network that it lacks.</summary>
     Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken);
 
+    /// <summary>Disconnects a container, which may be stopped or removed, from a network.</summary>
+    Task DisconnectAsync(string network, string container, CancellationToken cancellationToken);
+
     /// <summary>All networks, without their endpoints.</summary>
     Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken);
 

@@ -39,6 +39,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private int _uncommitted;
     private bool _isLazyCommitDue;
     private bool _ticksFast;
+    private bool _isQuarantineTold;
 
     public GossipActor(GossipSetup setup)
     {
@@ -168,6 +169,15 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private void OnReceived(Received received)
     {
+        if (received.Message is LogPull pull && pull.Owner == received.From)
+        {
+            // A start at a new address checks whether it is an old copy (R9). Membership does not know that address
+            // yet.
+            Digest held = _machine.Replicas.DigestOf(pull.Owner) with { Reply = true };
+            _setup.Transport.Tell(new SendToAddress(received.Source, held) { Peer = received.From });
+            return;
+        }
+
         TimeSpan waited = _setup.Settings.Sabotage == Sabotage.IgnoreOverload ? TimeSpan.Zero : received.Waited(Now);
         Process(() => _machine.Receive(received.From, received.Message, Now, waited));
     }
@@ -246,10 +256,16 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
                 .Select(member => member.Id),
         ];
         _members = view;
-        _machine.SetIdentity(view.Identity, view.Quarantine, Now, view.HasMoved);
+        _isQuarantineTold &= view.Identity != IdentityState.Announced || view.Members[view.Self].IsQuarantined;
+        _machine.SetIdentity(view, Now);
         Func<NodeId, Member?> find = view.Members.GetValueOrDefault;
         _machine.SetWatched([.. view.Members.Values.Where(one => one.IsWatched(find)).Select(one => one.Id)]);
-        ImmutableSortedSet<NodeId> dead = [.. view.Members.Values.Where(member => member.Status == MemberStatus.Dead).Select(member => member.Id)];
+        ImmutableSortedSet<NodeId> dead =
+        [
+            .. view.Members.Values
+                .Where(member => member.Status == MemberStatus.Dead || (member.IsQuarantined && member.Id != view.Self))
+                .Select(member => member.Id),
+        ];
         Process(() => _machine.SetPeers(peers, Now, view.Displaced, dead));
     }
 
@@ -316,6 +332,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
         {
             _sharedRoot = root;
             _setup.Transport.Tell(new ShareRoot(root));
+        }
+
+        if (!_isQuarantineTold && _machine is { Quarantine: not null, IsRemoved: false })
+        {
+            _isQuarantineTold = true;
+            _setup.Membership.Tell(new AnnounceQuarantine());
         }
 
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))

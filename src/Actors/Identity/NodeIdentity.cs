@@ -7,4 +7,8 @@ public sealed record NodeIdentity(NodeId Id, string Name, ClusterId Cluster, Clu
 
 /// <summary>The identity and epoch of this run.</summary>
 /// <param name="Epoch">Higher than in every earlier run, and fsynced (R7).</param>
-public sealed record StartedIdentity(NodeIdentity Node, uint Epoch);
+public sealed record StartedIdentity(NodeIdentity Node, uint Epoch)
+{
+    /// <summary>The epoch of the run before this one.</summary>
+    public uint FormerEpoch { get; init; }
+}

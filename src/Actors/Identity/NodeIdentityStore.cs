@@ -84,7 +84,8 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         StoreWrite[] rows = difference is null ? Binding(identity, machine) : [Quarantine(identity, difference)];
         store.Commit([new StoreWrite(Bucket, EpochKey, writer.ToArray()), .. rows]);
         witness.Write(epoch);
-        return new(difference is null ? identity with { Fingerprint = machine.Fingerprint } : identity, epoch);
+        NodeIdentity started = difference is null ? identity with { Fingerprint = machine.Fingerprint } : identity;
+        return new(started, epoch) { FormerEpoch = last };
     }
 
     /// <summary>Binds the state to this machine, on the operator's confirmation.</summary>
@@ -103,8 +104,9 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         NodeIdentity identity = ReadMember();
         ClusterSecret newest = Keyring.Load(store.Read, identity.Secret).Newest.Secret;
         NodeIdentity next = identity with { Id = former.Successor, Name = name, Secret = newest };
-        store.Commit(
-            [.. StoreEraser.ForNewId(store, former), .. Binding(next, machine), LifeRows.NoFounder, former.ToRow()]);
+        IEnumerable<StoreWrite> erased =
+            identity.Id == former.Successor ? StoreEraser.ForClone(store) : StoreEraser.ForNewId(store, former);
+        store.Commit([.. erased, .. Binding(next, machine), LifeRows.NoFounder, former.ToRow()]);
     }
 
     /// <summary>Stores the current name, and the current secret, because the old one may have leaked.</summary>

@@ -42,6 +42,14 @@ public static class StoreEraser
         return [.. deletions, .. edges];
     }
 
+    /// <summary>
+    /// The writes that erase the original's keys from a host that has rejoined, and then proves a clone.
+    /// </summary>
+    public static IEnumerable<StoreWrite> ForClone(IDurableStore store) =>
+        from bucket in new[] { Buckets.Clients, Buckets.Edges }
+        from row in store.Read(bucket)
+        select new StoreWrite(bucket, row.Key, null);
+
     /// <param name="deleteFiles">Deletes the state beside the store, before a full disk can fail the scrub.</param>
     public static void Erase(IDurableStore store, Action deleteFiles)
     {

@@ -67,6 +67,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
         });
         Receive<ForgetMember>(forget => Execute(_swim.Forget(Now, forget.Id)));
         Receive<DismissMember>(dismiss => Execute(_swim.Dismiss(Now, dismiss.Id)));
+        Receive<AnnounceQuarantine>(_ => Execute(_swim.AnnounceQuarantine(Now)));
         Receive<ChangeAddress>(change => Execute(_swim.Readdress(Now, change.Address)));
         Receive<ChangeReach>(change => Execute(_swim.ChangeReach(Now, change.Reach)));
         Receive<GetRoundTrips>(_ => Sender.Tell(_swim.RoundTrips));
@@ -109,7 +110,9 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
                     Announce(raise.Event);
                     break;
                 case SwimEffect.ViewChanged changed:
-                    _problems.Report(changed.View.Problems.Concat(MemberProblems.OfSilent(changed.View)));
+                    _problems.Report(changed.View.Problems
+                        .Concat(MemberProblems.OfSilent(changed.View))
+                        .Concat(MemberProblems.OfQuarantined(changed.View)));
                     Context.System.EventStream.Publish(changed.View);
                     break;
                 default:

@@ -224,6 +224,7 @@ public sealed class RunningMesh : IAsyncDisposable
             new SwimIdentity(node.Id, node.Name, underlay.Address, identity.Epoch, startNonce)
             {
                 IsJoining = rows.MustJoin(node.Id),
+                FormerEpoch = identity.FormerEpoch,
             },
             rows.Founds,
             underlay.Describe(node.Name),

@@ -165,7 +165,6 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
         engine.Networks.ConnectNetworkAsync(
             Segment(network), new NetworkConnectParameters { Container = container, EndpointConfig = new() { Aliases = [.. aliases] } }, cancellationToken));
 
-    /// <summary>Disconnects a container, which may be stopped or removed, from a network.</summary>
     public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) => Do(() =>
         engine.Networks.DisconnectNetworkAsync(
             Segment(network), new NetworkDisconnectParameters { Container = container, Force = true }, cancellationToken));

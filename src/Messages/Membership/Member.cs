@@ -24,6 +24,9 @@ public sealed record Member(
     /// <summary>Its heartbeats, and its answers to those of others, stand in for probes. Not so in 0.6.0.</summary>
     public bool UsesHeartbeats { get; init; }
 
+    /// <summary>It has said that its records are not to be trusted (R9), so its containers count as dead.</summary>
+    public bool IsQuarantined { get; init; }
+
     /// <summary>Fields added by a later version; only the member itself writes them.</summary>
     public LaterFields Later { get; init; }
 
@@ -83,6 +86,9 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     /// <summary>This id has had another address, in this node's store or in another node's claim.</summary>
     public bool HasMoved { get; init; }
 
+    /// <summary>Other members take another start of this id for alive, so another machine may be running.</summary>
+    public bool HasRival { get; init; }
+
     /// <summary>Why this node must not allocate or donate any more (R9); null while it may.</summary>
     public string? Quarantine { get; init; }
 
@@ -116,4 +122,9 @@ public enum IdentityState
 
     /// <summary>Another machine answers under its id. It never takes part.</summary>
     Clone,
+
+    /// <summary>
+    /// It is an old copy, and may be the clone of a host that is cut off. It never takes part either.
+    /// </summary>
+    OldCopy,
 }

@@ -13,6 +13,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
     public const int WireBytesMin = 1 + 16 + 1 + 1 + 5 + 1 + 2 + 8;
 
     private const byte StatusMask = 0x0F;
+    private const byte QuarantinedFlag = 0x20;
     private const byte AccuserFlag = 0x40;
     private const byte RememberedFlag = 0x80;
 
@@ -32,7 +33,8 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
     {
         WireWriter claim = new(96);
         claim.Node(Member.Id);
-        claim.Byte((byte)((byte)Member.Status | (Accuser == default ? 0 : AccuserFlag) | (Remembered ? RememberedFlag : 0)));
+        int flags = (Accuser == default ? 0 : AccuserFlag) | (Remembered ? RememberedFlag : 0);
+        claim.Byte((byte)((byte)Member.Status | flags | (Member.IsQuarantined ? QuarantinedFlag : 0)));
         claim.Text(Member.Name);
         claim.SocketAddress(Member.Address);
         claim.Varint(Member.Incarnation.Epoch);
@@ -78,6 +80,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
             Admin = new((uint)(admin >> 32), (uint)admin),
             Reach = reach,
             UsesHeartbeats = usesHeartbeats,
+            IsQuarantined = (flags & QuarantinedFlag) != 0,
             Later = later,
         };
         return status <= MemberStatus.Left

@@ -27,6 +27,9 @@ public sealed record ForgetMember(NodeId Id);
 /// <summary>To membership: this dead member counts as having left. If it is alive, it refutes that.</summary>
 public sealed record DismissMember(NodeId Id);
 
+/// <summary>To membership: the replicated state has put this host in quarantine, which the others must know.</summary>
+public sealed record AnnounceQuarantine;
+
 /// <summary>To membership: answer with the <see cref="MembershipView"/>. Its changes are published on the event stream.</summary>
 public sealed record GetMembershipView;
 

@@ -31,7 +31,8 @@ public static class ProblemRegistry
         new("Host and mesh",
         [
             MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
-            MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.MeshFull, EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
+            MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.PeerQuarantined, MemberProblems.MeshFull,
+            EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
             EpochProblems.AssertedOff, EpochProblems.RemovalUndecided, MeshProblems.LeaveUnfinished,
             MeshProblems.RejoinPending,
         ]),
@@ -71,6 +72,8 @@ public static class ProblemRegistry
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
         // The former id's containers are at this host's own address.
         new(MeshProblems.RejoinPending, [DriverProblems.EndpointWithheld]),
+        // The rejoin frees the addresses and names for which these wait.
+        new(MeshProblems.RejoinPending, [DockerProblems.CutOff, DriverProblems.UnknownLink]),
         new(MeshProblems.Removed, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing]),
         new(DockerProblems.CutOff, [LabelProblems.IngressWithoutNetwork]) { IsPerSubject = true },
         // A removed host no longer hears how these go on.

@@ -22,9 +22,12 @@ public sealed record WebhookHosts(string Fingerprint)
     public IEnumerable<PostedAlerts> Posted(MeshView view) =>
         In(view).Select(host => PostedAlerts.Parse(view.AttributeOf(host, PostedAttribute)));
 
-    /// <summary>The live host with the lowest id, but one whose posts fail only if there is no other.</summary>
+    /// <summary>The live host with the lowest id, but one that is quarantined or cannot post comes last.</summary>
     public NodeId Sender(MeshView view, MembershipView members) => In(view)
         .Where(host => host == view.Self
             || members.Members.GetValueOrDefault(host)?.Status is MemberStatus.Alive or MemberStatus.Suspect)
-        .MinBy(host => (view.AttributeOf(host, Attribute).EndsWith(Failing, StringComparison.Ordinal), host));
+        .MinBy(host => (
+            members.Members.GetValueOrDefault(host)?.IsQuarantined == true,
+            view.AttributeOf(host, Attribute).EndsWith(Failing, StringComparison.Ordinal),
+            host));
 }

@@ -7,14 +7,25 @@ public sealed class BridgeService(MeshContext context)
 
     public void Export(long request, ExportBridge asked)
     {
-        if (Error(asked) is { } error)
+        if (TryExport(asked) is { } error)
         {
             context.Outbox.Refuse(request, error, RefusalCode.BadArgument);
             return;
         }
 
-        Put([.. Own.Where(bridge => bridge.Name != asked.Name), new ExportedBridge(asked.Name, asked.Subnet)]);
         context.Outbox.Reply(request, Acknowledged.Instance);
+    }
+
+    /// <returns>Why the bridge cannot be exported; null if it is.</returns>
+    public string? TryExport(ExportBridge asked)
+    {
+        string? error = Error(asked);
+        if (error is null)
+        {
+            Put([.. Own.Where(bridge => bridge.Name != asked.Name), new ExportedBridge(asked.Name, asked.Subnet)]);
+        }
+
+        return error;
     }
 
     public void Withdraw(long request, WithdrawBridge asked)

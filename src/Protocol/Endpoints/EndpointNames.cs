@@ -15,7 +15,8 @@ public static class EndpointNames
 
     /// <summary>Why an endpoint of this host cannot have a name, in Docker's own wording because people search for it; null when it can.</summary>
     internal static string? Refusal(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
-        Rivals(context, network, self, name, kind).FirstOrDefault(other => !Yields(context, other)) is { } holder && context.Table.Network(network) is { } view
+        Rivals(context, network, self, name, kind).FirstOrDefault(other => Refuses(context, other)) is { } holder
+        && context.Table.Network(network) is { } view
             ? $"endpoint with name {name} already exists in network {view.Record.Name}{(holder.Name == name ? "" : $", as {holder.Name}")}"
                 + $", on host {context.Table.NameOf(holder.Owner)}{(holder.Name == name ? "" : ": names are case-insensitive")}"
             : null;
@@ -29,7 +30,7 @@ public static class EndpointNames
             return null;
         }
 
-        EndpointView holder = Rivals(context, network, self, name, kind).First(other => !Yields(context, other));
+        EndpointView holder = Rivals(context, network, self, name, kind).First(other => Refuses(context, other));
         if (holder.Owner == context.Self || !holder.IsContainer)
         {
             return $"{refusal}. Choose another name";
@@ -48,7 +49,15 @@ public static class EndpointNames
             : null;
 
     /// <summary>An exited container of this host does not: its endpoint is deleted when Docker starts another of that name.</summary>
-    private static bool Yields(MeshContext context, EndpointView holder) => holder.IsOnDeadHost || (holder.HasExited && holder.Owner != context.Self);
+    private static bool Yields(MeshContext context, EndpointView holder) =>
+        holder.Owner != context.Original && (holder.IsOnDeadHost || (holder.HasExited && holder.Owner != context.Self));
+
+    /// <summary>
+    /// A host that may be restored or a clone starts its containers beside those of its former id. Their stamps are
+    /// larger, so they get their names when that id is removed.
+    /// </summary>
+    private static bool Refuses(MeshContext context, EndpointView holder) =>
+        !Yields(context, holder) && (holder.Owner != context.Original || context.Former!.IsClone);
 
     private static EndpointView[] Rivals(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
     [

@@ -243,7 +243,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         }
 
         EndpointKind kind = asked.IsJob ? EndpointKind.Job : KindOf(network.Id, asked.IsNameGenerated);
-        if ((EndpointNames.ContainerRefusal(context, network.Id, asked.Endpoint, asked.Name, kind) ?? EndpointMacs.Refusal(context, network.Id, asked.Mac)) is { } refusal)
+        if (AttachRefusal(network, asked, kind) is { } refusal)
         {
             context.Outbox.Refuse(request, refusal, RefusalCode.NameTaken);
             return;
@@ -276,6 +276,14 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
             Confirm(request, endpoint);
         });
     }
+
+    /// <summary>The endpoint's id follows from the container's, so a copy's record would hide the original's.</summary>
+    private string? AttachRefusal(NetworkView network, AttachContainer asked, EndpointKind kind) =>
+        network.Endpoints.GetValueOrDefault(asked.Endpoint) is { } twin && twin.Owner == context.Original
+            ? $"the same container is attached on {context.Table.NameOf(twin.Owner)}, of which this host is a copy: "
+                + "create the container again, or run 'meshnet rejoin' if status names it"
+            : EndpointNames.ContainerRefusal(context, network.Id, asked.Endpoint, asked.Name, kind)
+                ?? EndpointMacs.Refusal(context, network.Id, asked.Mac);
 
     /// <summary>Deletes all endpoints of this host, after its removal from the mesh.</summary>
     public void EndAll()

@@ -10,6 +10,9 @@ public sealed record HostStanding(HostPhase Phase, Problem? Problem = null)
     /// <summary>The host should run the automatic part of a rejoin now.</summary>
     public bool IsRejoinDue { get; init; }
 
+    /// <inheritdoc cref="FormerSelf.IsInPlace"/>
+    public bool IsInPlace { get; init; }
+
     /// <summary>The mesh does not depend on this host's state any more, so a join may erase it.</summary>
     public bool IsOut => Phase is HostPhase.Left or HostPhase.Removed;
 

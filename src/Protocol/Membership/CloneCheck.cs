@@ -3,7 +3,9 @@ namespace MeshNet.Protocol.Membership;
 /// <summary>
 /// Duplicate detection for node ids (R9). A start at a new address is either a host that moved or a clone of a running one. A clone's first claim or record would
 /// replace the original's everywhere, so until it knows, the node sends only probes without claims: to its former address, and to members, whose acks give the
-/// address that they have for this id. A clone keeps probing, so that the original and those members can report it.
+/// address that they have for this id. A clone keeps probing, so that the original and those members can report it. The
+/// original may be cut off, so a start also stays silent if those members know a later start of this id, or more of its
+/// log.
 /// </summary>
 internal sealed class CloneCheck(SwimContext context, Refutation self)
 {
@@ -20,6 +22,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
     private readonly List<IPEndPoint> _addresses = [];
     private uint _sequence;
     private bool _isAnswered;
+    private bool _isOld;
     private TimeSpan _until;
     private TimeSpan _nextAt;
 
@@ -57,6 +60,9 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         (_sequence, _nextAt) = (context.NextSequence(), context.Now);
     }
 
+    /// <summary>The store lacks something that this id has done.</summary>
+    public void NoteOld() => _isOld = true;
+
     /// <summary>Handles every message until this start is announced.</summary>
     public void Receive(NodeId from, IPEndPoint source, IWireMessage message)
     {
@@ -80,8 +86,12 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
                 foreach (MemberClaim claim in ack.Claims.Where(claim => claim.Member.Id == id))
                 {
                     Consider(claim.Member.Address);
+                    Compare(claim.Member);
                 }
 
+                break;
+            case RemovalNotice notice when notice.Removed == id && State != IdentityState.Clone:
+                context.Raise(new MembershipEvent.RemovedByOthers(from));
                 break;
             case IdentityConflict proof when proof.Id == id && proof.SecondNonce == context.Identity.StartNonce:
                 Found(proof.FirstAddress);
@@ -95,7 +105,8 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
     {
         if (State == IdentityState.Checking && context.Now >= _until)
         {
-            State = _isAnswered || context.Table.Lost.Count == 0 ? IdentityState.Announced : IdentityState.Isolated;
+            IdentityState known = _isOld ? IdentityState.OldCopy : IdentityState.Announced;
+            State = _isAnswered || context.Table.Lost.Count == 0 ? known : IdentityState.Isolated;
         }
 
         if (State == IdentityState.Announced || context.Now < _nextAt)
@@ -103,13 +114,40 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
             return;
         }
 
-        _nextAt = context.Now + (State == IdentityState.Checking ? CheckingInterval : State == IdentityState.Isolated ? IsolatedInterval : CloneInterval);
+        _nextAt = context.Now + State switch
+        {
+            IdentityState.Checking => CheckingInterval,
+            IdentityState.Clone => CloneInterval,
+            _ => IsolatedInterval,
+        };
         _addresses.ForEach(address => Ask(context.Identity.Id, address));
 
         // A clone always probes the same members, so that their reports do not flap.
         foreach (Member member in State == IdentityState.Clone ? context.Table.Lost.Take(MembersAskedMax) : context.Sample(context.Table.Lost, MembersAskedMax))
         {
             Ask(member.Id, member.Address);
+            if (State == IdentityState.Checking && !_isOld)
+            {
+                // The mesh state machine gets the answer, and starts a quarantine if its log lacks anything.
+                context.Send(member, new LogPull(context.Identity.Id, LogVersion.Zero, Whole: false));
+            }
+        }
+    }
+
+    private void Compare(Member known)
+    {
+        if (known.StartNonce == context.Identity.StartNonce || State == IdentityState.Clone)
+        {
+            return;
+        }
+
+        self.NoteRival(known);
+        if (known.Incarnation.Epoch > context.Identity.FormerEpoch)
+        {
+            _isOld = true;
+            self.Quarantine(
+                $"other hosts know of a later start of this host, at {known.Address}: its state was restored from an "
+                + $"older copy, or this machine is a clone. {RejoinAdvice.Text}");
         }
     }
 

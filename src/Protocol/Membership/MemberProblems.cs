@@ -44,6 +44,16 @@ public static class MemberProblems
             + "/usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
+    public static readonly ProblemType<(string host, string address)> PeerQuarantined = new(
+        "peer-quarantined",
+        Severity.Warning,
+        "{host} ({address}) is in quarantine, so its containers get no requests that others can serve",
+        Remedy.Steps("run 'meshnet status' on that host"))
+    {
+        Help = "That host was restored from a backup, has a clone, or has lost records. A restored host rejoins by "
+            + "itself within a minute. See /usr/share/doc/meshnet/docs/operations/recover.md.",
+    };
+
     public static readonly ProblemType<string> MeshFull = new(
         "mesh-full", Severity.Warning, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
@@ -51,10 +61,16 @@ public static class MemberProblems
         Help = "A new host is refused, because the mesh has as many hosts as the setting `membership.members-max` allows. Remove hosts that are gone.",
     };
 
+    public static IEnumerable<Problem> OfQuarantined(MembershipView view) =>
+        from member in view.Members.Values
+        where member is { IsQuarantined: true, Status: MemberStatus.Alive } && member.Id != view.Self
+        select PeerQuarantined.Raise(member.Name, (member.Name, $"{member.Address}"));
+
     /// <summary>A clone sends no probes, so its view of reachability means nothing. Without an open host, the silence of other sites means nothing either.</summary>
     public static IEnumerable<Problem> OfSilent(MembershipView view)
     {
-        Member[] silent = view.Identity == IdentityState.Clone ? [] : [.. view.Members.Values.Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead)];
+        Member[] silent = view.Identity is IdentityState.Clone or IdentityState.OldCopy ? []
+            : [.. view.Members.Values.Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead)];
         bool isCutOff = silent.Any(member => member.IsOutboundOnly)
             && !view.Members.Values.Any(member => member is { Status: MemberStatus.Alive, Reach.Inbound: Inbound.Open });
         ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && member.IsOutboundOnly);

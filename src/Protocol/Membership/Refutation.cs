@@ -1,8 +1,14 @@
 namespace MeshNet.Protocol.Membership;
 
-/// <summary>Refutes claims that this node is suspect or dead, and quarantines it if others know a later start of it (R9).</summary>
+/// <summary>
+/// Refutes claims that this node is suspect or dead, quarantines it if others know a later start of it, and tells them
+/// of a quarantine (R9).
+/// </summary>
 internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
 {
+    /// <summary>The highest epoch of another start whose claim this one has replaced.</summary>
+    private uint _replacedEpoch;
+
     /// <summary>The reported address of another machine with this id, until <see cref="IdentityChallenges"/> has probed it.</summary>
     public IPEndPoint? Double { get; set; }
 
@@ -42,6 +48,29 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         }
     }
 
+    public void AnnounceQuarantine()
+    {
+        Member self = context.Table.Self;
+        if (!self.IsQuarantined && !context.IsLeaving)
+        {
+            Supersede(self, isQuarantined: true);
+        }
+    }
+
+    public void NoteRival(Member claimed)
+    {
+        bool isAlive = claimed.Status is MemberStatus.Alive or MemberStatus.Suspect;
+        SetRival(isAlive && !claimed.IsQuarantined);
+    }
+
+    private void SetRival(bool hasRival)
+    {
+        if (context.Table.Annotations.HasRival != hasRival)
+        {
+            context.Table.Annotate(view => view with { HasRival = hasRival });
+        }
+    }
+
     private void OnAnotherStart(Member claimed)
     {
         // An earlier epoch is a former start of this node, whose gossip may still be in flight.
@@ -51,7 +80,15 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
             return;
         }
 
-        Double = claimed.Address.Equals(context.Table.Self.Address) ? null : claimed.Address;
+        Member self = context.Table.Self;
+        if (claimed.IsQuarantined && claimed.Incarnation.Epoch == epoch && !self.IsQuarantined)
+        {
+            // Behind NAT, a copy can have this host's address, and has taken this start for its own former one.
+            Supersede(claimed, isQuarantined: false);
+            return;
+        }
+
+        Double = claimed.Address.Equals(self.Address) ? null : claimed.Address;
         if (Double is not null && !context.Table.Annotations.HasMoved)
         {
             context.Table.Annotate(view => view with { HasMoved = true });
@@ -59,7 +96,29 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
 
         Quarantine(
             $"other hosts know of start {claimed.Incarnation.Epoch} of this host at {claimed.Address}, but this is start {epoch} at "
-            + $"{context.Table.Self.Address}: its state was restored from an older copy, or another machine runs a copy of it. It allocates no addresses "
-            + $"until it has an id of its own. {RejoinAdvice.Text}");
+            + $"{self.Address}: its state was restored from an older copy, or another machine runs a copy of it. "
+            + RejoinAdvice.Text);
+        if (Double is null && claimed.Incarnation.Epoch > _replacedEpoch)
+        {
+            // This machine answers the probes for that start, which would stay alive for ever. It is replaced only
+            // once, because a start that runs elsewhere refutes that.
+            _replacedEpoch = claimed.Incarnation.Epoch;
+            Supersede(claimed, isQuarantined: true);
+            SetRival(false);
+        }
+        else if (Double is not null || claimed.Incarnation >= self.Incarnation)
+        {
+            NoteRival(claimed);
+        }
+    }
+
+    private void Supersede(Member claimed, bool isQuarantined)
+    {
+        Member self = context.Table.Self;
+        Incarnation highest = claimed.Incarnation > self.Incarnation ? claimed.Incarnation : self.Incarnation;
+        Announce(self with { Incarnation = highest.Refute(), IsQuarantined = isQuarantined });
+
+        // A host that has just met the mesh again has heard from few members, and the update goes only to those.
+        context.Sample(context.Table.Lost, SmallMesh.MembersMax).ForEach(broadcaster.Introduce);
     }
 }

@@ -5,7 +5,6 @@ internal static class RejoinAdvice
 {
     /// <summary>For a host that cannot know whether it is an old copy, a clone, or an original whose clone announced first.</summary>
     public const string Text =
-        "Until it has rejoined, no container can start here. If no other machine runs as this host, run "
-        + "'meshnet rejoin', and restart the containers that are running. If one does, this host may be the original: "
-        + "first run 'meshnet rejoin --clone' on the copy";
+        "No container can start here until it has a new id, which it takes by itself once no other machine runs as "
+        + "this host. If one does, run 'meshnet rejoin --clone' on the one that is the copy";
 }

@@ -140,6 +140,10 @@ public sealed class Swim
     /// <inheritdoc cref="DismissMember"/>
     public IReadOnlyList<SwimEffect> Dismiss(TimeSpan now, NodeId id) => Run(now, () => _rules.DeclareLeft(id));
 
+    /// <inheritdoc cref="Messages.AnnounceQuarantine"/>
+    public IReadOnlyList<SwimEffect> AnnounceQuarantine(TimeSpan now) =>
+        Run(now, _cloneCheck.State == IdentityState.Announced ? _self.AnnounceQuarantine : _cloneCheck.NoteOld);
+
     /// <summary>A probe for the caller to send, outside of failure detection: no ack is expected here.</summary>
     public Probe NewProbe(NodeId target) => new(_context.NextSequence(), target, _context.Table.Hash, Introduces: false, []);
 

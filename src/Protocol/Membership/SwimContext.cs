@@ -88,6 +88,9 @@ public sealed record SwimIdentity(NodeId Id, string Name, IPEndPoint Address, ui
     /// <summary>This start is for a join: until admitted, the node is not a member and admits no others.</summary>
     public bool IsJoining { get; init; }
 
+    /// <summary>The epoch of the start before this one, as the store has it; null if unknown.</summary>
+    public uint? FormerEpoch { get; init; }
+
     /// <summary>Why an earlier start found this machine to be a clone; null where none did.</summary>
     public string? CloneReason { get; init; }
 }

@@ -8,20 +8,24 @@ namespace MeshNet.Protocol.Mesh;
 /// </summary>
 internal sealed class EchoGuard(MeshContext context)
 {
+    /// <summary>Another machine with this id has this long to show itself before this host gives the id up.</summary>
+    private static readonly TimeSpan s_rivalTimeout = TimeSpan.FromSeconds(2);
+
     private TimeSpan _echoDeadline = context.Now + context.Settings.EchoTimeout;
-    private bool _isInPlace;
+    private TimeSpan _rivalDeadline = context.Now + s_rivalTimeout;
+    private bool _wasInPlace;
     private bool _hasMoved;
-    private TimeSpan _lastAttachedAt;
+    private bool _hasRival;
 
-    /// <summary>Null until Docker has been asked.</summary>
-    private bool? _hasContainers;
+    /// <summary>The quarantine is for an old copy or a clone, and not for a removal or a damaged store.</summary>
+    public bool IsCopy { get; private set; }
 
-    /// <summary>An old copy at its own address, of which no container is known to run.</summary>
-    public bool MayBeIdleRestore =>
-        _isInPlace && !_hasMoved && Identity != IdentityState.Clone && _hasContainers != true;
+    /// <summary>The copy is at the only address that is known for its id, so the former host is not running.</summary>
+    public bool IsInPlace => _wasInPlace && !_hasMoved;
 
-    /// <summary>A new id takes nothing from another machine, and disconnects no container.</summary>
-    public bool IsIdleRestore => MayBeIdleRestore && _hasContainers == false;
+    /// <summary>No other machine is known to run under this copy's id.</summary>
+    public bool MayRejoin =>
+        IsCopy && Identity != IdentityState.Clone && !_hasRival && context.Now >= _rivalDeadline;
 
     /// <summary>Membership's clone check result for this start.</summary>
     public IdentityState Identity { get; private set; }
@@ -42,27 +46,15 @@ internal sealed class EchoGuard(MeshContext context)
     public void Load(ReadBucket read)
     {
         Quarantine = QuarantineRows.Reason(read);
-        _isInPlace = QuarantineRows.Find(read, QuarantineRows.InPlace) is not null;
+        IsCopy = Quarantine is not null;
+        _wasInPlace = QuarantineRows.Find(read, QuarantineRows.InPlace) is not null;
     }
 
-    /// <summary>Learns from Docker's requests whether containers run on the mesh's networks.</summary>
-    public void Observe(IMeshRequest asked)
+    public void Follow(MembershipView members)
     {
-        if (asked is ReconcileEngine listing && listing.ListedAt >= _lastAttachedAt)
-        {
-            _hasContainers = !listing.Endpoints.IsEmpty;
-        }
-        else if (asked is BindAddress or JoinEndpoint or AttachContainer && Quarantine is null)
-        {
-            _hasContainers = true;
-            _lastAttachedAt = context.Now;
-        }
-    }
-
-    /// <param name="quarantine">Membership's reason to quarantine this node, or null.</param>
-    public void Follow(IdentityState identity, string? quarantine, bool hasMoved)
-    {
-        _hasMoved = hasMoved;
+        (IdentityState identity, string? quarantine) = (members.Identity, members.Quarantine);
+        _hasMoved = members.HasMoved;
+        _hasRival = members.HasRival;
         if (identity == IdentityState.Announced && Identity != identity)
         {
             // Peers can report what they hold only from now on.
@@ -99,8 +91,10 @@ internal sealed class EchoGuard(MeshContext context)
     {
         bool isClone = Identity == IdentityState.Clone;
         Quarantine = reason;
-        _isInPlace = !isClone && !_hasMoved;
-        string kind = _isInPlace ? QuarantineRows.InPlace : QuarantineRows.Unknown;
+        IsCopy = true;
+        _rivalDeadline = context.Now + s_rivalTimeout;
+        _wasInPlace = !isClone && !_hasMoved;
+        string kind = _wasInPlace ? QuarantineRows.InPlace : QuarantineRows.Unknown;
         QuarantineRows.Write(context.Outbox, reason, isClone ? QuarantineRows.Clone : kind);
     }
 }

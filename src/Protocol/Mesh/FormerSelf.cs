@@ -2,7 +2,9 @@ using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Protocol.Mesh;
 
-/// <summary>The identity that a quarantined host has given up (R9). It is stored until nothing waits for it.</summary>
+/// <summary>
+/// The identity that a quarantined host has given up (R9). It is stored until its removal is settled.
+/// </summary>
 /// <param name="Successor">The host's new id.</param>
 /// <param name="IsClone">The identity belongs to another machine, so this host takes nothing over.</param>
 /// <param name="Contacts">Where to join.</param>
@@ -11,6 +13,12 @@ public sealed record FormerSelf(NodeId Id, NodeId Successor, bool IsClone, Immut
     private static readonly byte[] s_key = "former"u8.ToArray();
 
     public static StoreWrite Deletion => new(Buckets.FormerSelf, s_key, null);
+
+    /// <summary>This machine has its address. Otherwise it may be running, cut off from the mesh.</summary>
+    public bool IsInPlace { get; init; }
+
+    /// <summary>Its exported bridges, once it is asserted off.</summary>
+    public ImmutableArray<ExportedBridge> Bridges { get; init; } = [];
 
     /// <summary>Its clients and exposures that are still to be taken over; null until it is asserted off.</summary>
     public ImmutableArray<OwnEndpoint>? Endpoints { get; init; }
@@ -31,6 +39,8 @@ public sealed record FormerSelf(NodeId Id, NodeId Successor, bool IsClone, Immut
             former = former with { Contacts = former.Contacts.Add(reader.SocketAddress()) };
         }
 
+        former = former with { IsInPlace = reader.Boolean() };
+        former = former with { Bridges = BridgesRecord.Decode(reader.Bytes().ToArray()).Bridges };
         bool isAssertedOff = reader.Boolean();
         List<OwnEndpoint> endpoints = [];
         while (!reader.AtEnd)
@@ -53,6 +63,8 @@ public sealed record FormerSelf(NodeId Id, NodeId Successor, bool IsClone, Immut
             writer.SocketAddress(contact);
         }
 
+        writer.Boolean(IsInPlace);
+        writer.Bytes(new BridgesRecord(Bridges).Encode());
         writer.Boolean(Endpoints is not null);
         foreach (OwnEndpoint endpoint in Endpoints ?? [])
         {

@@ -4,11 +4,11 @@ using MeshNet.Protocol.Ownership;
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>
-/// Takes over from this host's <see cref="FormerSelf"/>: its place in the edges' files once it is dead, and its clients
-/// and exposures once its removal has freed their addresses. They are read from the mesh and not from the backup, so a
-/// client that was removed in between stays removed (I15).
+/// Takes over from this host's <see cref="FormerSelf"/>: its place in the edges' files once it cannot be running, and
+/// its clients, exposures and bridges once its removal has freed their addresses. They are read from the mesh and not
+/// from the backup, so a client that was removed in between stays removed (I15).
 /// </summary>
-internal sealed class FormerSelfService(MeshContext context, MeshServices services, FormerSelf? stored)
+internal sealed class FormerSelfService(MeshContext context, MeshServices services)
 {
     /// <summary>An address may have to come from another host, which is asked this often.</summary>
     private const int PassesMax = 30;
@@ -16,25 +16,28 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<EndpointId> _reserving = [];
-    private FormerSelf? _former = stored;
     private TimeSpan _nextPass;
     private int _passes;
 
     /// <summary>The host has a new id, under which it has yet to join.</summary>
-    public bool IsJoining => _former is not null && context.Journal.Value(RecordKey.Node) is null;
+    public bool IsJoining => Former is not null && context.Journal.Value(RecordKey.Node) is null;
 
-    public Problem? Problem => _former switch
+    public Problem? Problem => Former switch
     {
         null => null,
         _ when IsJoining => MeshProblems.RejoinUnanswered.Raise(""),
-        { Endpoints: not null } when context.Epochs.IsRemoved(_former.Id) => MeshProblems.RejoinUnsettled.Raise(""),
-        _ => MeshProblems.RejoinPending.Raise("", _former.Id.ToShortString()),
+        { IsClone: true } => null,
+        { Endpoints: not null } when context.Epochs.IsRemoved(Former.Id) => MeshProblems.RejoinUnsettled.Raise(""),
+        { IsInPlace: true } => MeshProblems.RejoinPending.Raise("", Former.Id.ToShortString()),
+        _ => MeshProblems.RejoinElsewhere.Raise("", Former.Id.ToShortString()),
     };
+
+    private FormerSelf? Former => context.Former;
 
     /// <summary>Notes what the former identity has, because its removal hides that.</summary>
     public void BeforeRemoval(RemoveNodes removal)
     {
-        if (_former is { IsClone: false, Endpoints: null } former && removal is { IsReplacement: true, AssertOff: true }
+        if (Former is { IsClone: false, Endpoints: null } former && removal is { IsReplacement: true, AssertOff: true }
             && removal.Nodes.Contains($"{former.Id}"))
         {
             IEnumerable<OwnEndpoint> endpoints =
@@ -42,14 +45,15 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
                 from one in network.Endpoints.Values
                 where one.Owner == former.Id && !one.IsContainer
                 select new OwnEndpoint(one.Id, network.Id, one.Record);
-            Keep(former with { Endpoints = [.. endpoints] });
+            ImmutableArray<ExportedBridge> bridges = context.Table.Bridges.GetValueOrDefault(former.Id, []);
+            Keep(former with { Endpoints = [.. endpoints], Bridges = bridges });
         }
     }
 
     /// <summary>The contact may have heard of a removal and not have rotated the key yet (I13).</summary>
     public void KeepRemovedHostOut()
     {
-        if (!IsJoining || !context.Admissions.IsOut(_former!.Id))
+        if (!IsJoining || !context.Admissions.IsOut(Former!.Id))
         {
             return;
         }
@@ -64,12 +68,12 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
     /// <summary>Call it only while this host may allocate.</summary>
     public void Advance()
     {
-        if (_former is not { } former || IsJoining)
+        if (Former is not { } former || IsJoining)
         {
             return;
         }
 
-        if (!former.IsClone && (former.Endpoints is not null || context.Table.Dead.Contains(former.Id)))
+        if (former.Endpoints is not null || (former.IsInPlace && context.Table.Dead.Contains(former.Id)))
         {
             context.Edges.TakeOver(former.Id);
         }
@@ -80,13 +84,22 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
         {
             _nextPass = context.Now + s_interval;
             _passes++;
-            Array.ForEach([.. _former.Endpoints ?? []], Reserve);
+            Array.ForEach([.. Former.Endpoints ?? []], Reserve);
         }
 
-        if (former.IsClone || (isSettled && _former.Endpoints is null or []))
+        if (isSettled && Former.Endpoints is null or [])
         {
-            _former = null;
+            Array.ForEach([.. former.Bridges], Export);
+            context.Former = null;
             context.Outbox.Write(FormerSelf.Deletion.Bucket, FormerSelf.Deletion.Key, null);
+        }
+    }
+
+    private void Export(ExportedBridge bridge)
+    {
+        if (services.Bridges.TryExport(new(bridge.Name, bridge.Subnet)) is { } obstacle)
+        {
+            context.Outbox.Announce(MeshProblems.NotTakenOver.Raise(bridge.Name, (bridge.Name, obstacle)));
         }
     }
 
@@ -115,7 +128,7 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
     {
         _reserving.Remove(former.Id);
         EndpointRecord record = former.Record;
-        bool isWanted = _former?.Endpoints?.Contains(former) == true;
+        bool isWanted = Former?.Endpoints?.Contains(former) == true;
         string? obstacle = refusal ?? EndpointNames.Refusal(context, former.Network, default, record.Name, record.Kind);
         if (record.Client is { } client && services.Clients.WithFreeNumber(client) is null)
         {
@@ -157,11 +170,11 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
         });
     }
 
-    private void Drop(OwnEndpoint endpoint) => Keep(_former! with { Endpoints = _former.Endpoints?.Remove(endpoint) });
+    private void Drop(OwnEndpoint endpoint) => Keep(Former! with { Endpoints = Former.Endpoints?.Remove(endpoint) });
 
     private void Keep(FormerSelf former)
     {
-        _former = former;
+        context.Former = former;
         StoreWrite row = former.ToRow();
         context.Outbox.Write(row.Bucket, row.Key, row.Value);
     }

@@ -57,6 +57,14 @@ public sealed class MeshContext
 
     internal EdgeService Edges { get; }
 
+    /// <summary>The id that this host has given up in a rejoin.</summary>
+    internal FormerSelf? Former { get; set; }
+
+    /// <summary>
+    /// The host of which this one is, or may be, a clone. It keeps its names even while it seems dead.
+    /// </summary>
+    internal NodeId? Original => Former is { IsInPlace: false } ? Former.Id : null;
+
     public NodeId Self => Journal.Log.Owner;
 
     /// <summary>The kernel's monotonic clock at the input that is being handled.</summary>

@@ -29,6 +29,12 @@ public static class MeshProblems
             + "run `meshnet rejoin --clone`. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
+    public static readonly ProblemType<string> RejoinElsewhere = new(
+        RejoinPending,
+        "this host was restored at another address or is a clone, and has joined under a new id. Its former id {id} "
+            + "keeps its containers' names, fixed addresses, clients, exposed networks and edges",
+        Remedy.Steps("if that host is off for good, run 'meshnet rejoin'. If it stays, run 'meshnet rejoin --clone'"));
+
     public static readonly ProblemType<NoValues> RejoinUnanswered = new(
         RejoinPending,
         "this host has a new id, and keeps trying to join its mesh again",
@@ -43,7 +49,7 @@ public static class MeshProblems
     public static readonly ProblemType<(string name, string reason)> NotTakenOver = new(
         RejoinPending,
         "{name} could not be taken over from this host's former id ({reason})",
-        Remedy.Steps("add that client or expose that network again"));
+        Remedy.Steps("add that client, expose that network or export that bridge again"));
 
     public static readonly ProblemType<string> Removed = new(
         "host-removed", Severity.Critical, "{reason}", Remedy.Inspect("meshnet join --help"))

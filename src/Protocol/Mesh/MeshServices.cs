@@ -36,7 +36,8 @@ internal sealed class MeshServices
         Keys = new KeyService(context, Epochs, read, secret);
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
         Join = new PendingJoin(context);
-        Former = new FormerSelfService(context, this, FormerSelf.Read(read, context.Self));
+        context.Former = FormerSelf.Read(read, context.Self);
+        Former = new FormerSelfService(context, this);
     }
 
     public Subnets Subnets { get; }

@@ -121,7 +121,9 @@ public sealed class MeshStateMachine
         { } reason => new(HostPhase.Quarantined, MeshProblems.Quarantined.Raise("", reason))
         {
             // The copy's key may be old, so a peer must have accepted it.
-            IsRejoinDue = _echo.IsIdleRestore && _replicator.Peers.Count > 0 && _keys.ShutOut is null,
+            IsRejoinDue = _echo.MayRejoin && _keys.ShutOut is null
+                && (_replicator.Peers.Count > 0 || _echo.Identity == IdentityState.OldCopy),
+            IsInPlace = _echo.IsInPlace,
         },
         _ when Replicas.HasLeft(Self) => new(HostPhase.Left, MeshProblems.LeaveUnfinished.Raise("")),
         _ when _leaving.IsLeaving => new(HostPhase.Leaving, MeshProblems.LeaveUnfinished.Raise("")),
@@ -257,10 +259,10 @@ public sealed class MeshStateMachine
     public void SetWatched(ImmutableSortedSet<NodeId> watched) => _replicator.Watched = watched;
 
     /// <summary>Takes the result of membership's clone check (R9). The next input acts on it.</summary>
-    public void SetIdentity(IdentityState identity, string? quarantine, TimeSpan now, bool hasMoved = false)
+    public void SetIdentity(MembershipView members, TimeSpan now)
     {
         _context.Now = now;
-        _echo.Follow(identity, quarantine, hasMoved);
+        _echo.Follow(members);
     }
 
     /// <summary>Whether a node has left, or never finished its join. False until this node has synced.</summary>
@@ -277,13 +279,14 @@ public sealed class MeshStateMachine
             return;
         }
 
+        _context.Now = now;
         if (_echo.Identity != IdentityState.Announced)
         {
             // Any answer could show records that the original does not have.
+            _replicator.NoticeOwn(from, message);
             return;
         }
 
-        _context.Now = now;
         switch (message)
         {
             case BlockAsk ask when Quarantine is null && !_leaving.IsLeaving && !_context.Epochs.IsRemoved(from) && !_context.Replicas.HasLeft(from):
@@ -293,7 +296,7 @@ public sealed class MeshStateMachine
                 }
 
                 break;
-            case LogPull { Whole: true } pull when pull.Owner == Self && _echo.MayBeIdleRestore:
+            case LogPull { Whole: true } pull when pull.Owner == Self && _echo.IsCopy:
                 // The peers' copy of this log is the better one, and this host is about to take over from it.
                 break;
             case BlockAnswer answer:
@@ -353,7 +356,6 @@ public sealed class MeshStateMachine
     public void Request(long request, IMeshRequest asked, TimeSpan now)
     {
         _context.Now = now;
-        _echo.Observe(asked);
         _requests.Take(request, asked);
         Finish();
     }

@@ -216,6 +216,15 @@ public sealed class Replicator(
         return [];
     }
 
+    /// <summary>Only compares this node's log with what a digest says of it, and answers nothing.</summary>
+    public void NoticeOwn(NodeId from, IWireMessage message)
+    {
+        foreach (LogState theirs in ((message as Digest)?.Logs ?? []).Where(log => log.Owner == replicas.Own.Owner))
+        {
+            NoticeOwn(from, theirs.Watermark);
+        }
+    }
+
     public IReadOnlyList<RecordChange> Apply(NodeId from, LogDelta delta)
     {
         if (delta.Owner == replicas.Own.Owner)

@@ -192,6 +192,14 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
             return true;
         });
 
+    public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) =>
+        Answer($"disconnect {container[0]}", () =>
+        {
+            StoredContainer config = Configs[container];
+            Configure(container, config with { Networks = [.. config.Networks.Where(one => one.Name != network)] });
+            return true;
+        });
+
     /// <summary>Changes a container on the disk, in the list and for an inspection.</summary>
     public void Configure(string id, StoredContainer config)
     {

@@ -42,6 +42,21 @@ public abstract class EdgeTest(EdgeSites sites) : NatTest(sites), IClassFixture<
         $"wg-quick down cloud || true; install -D -m 600 /dev/stdin /etc/wireguard/cloud.conf; {Up}",
         printed.Output);
 
+    protected async Task StartDevice(string name, CommandResult printed)
+    {
+        Afterwards(() => Nat.Run("device", 1, name, "down"));
+        _ = (await Nat.Lab.Script("device", ["1", name, "up", "/dev/stdin"], input: printed.Output)).Output;
+    }
+
+    /// <summary>A device on the first host's macvlan reaches that host only by way of the router.</summary>
+    protected async Task StartPhone(CommandResult added)
+    {
+        await StartDevice("phone", added);
+        string router = Nat.Lab.SwitchAddress(1);
+        await Shell(Server, $"ip -n phone route add {Server.Address} via {router}");
+        await Shell(Server, $"ip route replace {Nat.Lab.SwitchAddress(201)} via {router}");
+    }
+
     protected Task Connects(int host) => Says(host, "edge ls", "  connected, ");
 
     protected Task Says(int host, string command, string text) => Eventually.Becomes(

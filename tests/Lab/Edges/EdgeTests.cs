@@ -242,11 +242,7 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
             Assert.Contains($":{port}", await Shell(standby, add));
         }
 
-        // A device on the first host's macvlan reaches that host only by way of the router.
-        await StartDevice("phone", added);
-        string router = Nat.Lab.SwitchAddress(1);
-        await Shell(Server, $"ip -n phone route add {Server.Address} via {router}");
-        await Shell(Server, $"ip route replace {Nat.Lab.SwitchAddress(201)} via {router}");
+        await StartPhone(added);
 
         await Eventually.Prints(
             "the phone downloads from home",
@@ -275,11 +271,5 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         await Nat.Run("stop", host, LabHost.MeshNetDaemon, "KILL");
         await Nat.Run("start", host, LabHost.MeshNetDaemon);
         await Connects(host);
-    }
-
-    private async Task StartDevice(string name, CommandResult printed)
-    {
-        Afterwards(() => Nat.Run("device", 1, name, "down"));
-        _ = (await Nat.Lab.Script("device", ["1", name, "up", "/dev/stdin"], input: printed.Output)).Output;
     }
 }

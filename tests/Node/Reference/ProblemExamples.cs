@@ -15,10 +15,8 @@ internal static class ProblemExamples
     {
         ["host-quarantined"] = "other hosts know of start {7} of this host at {192.168.205.12:7947}, but this is start {5} at {192.168.205.12:7947}: its state was restored "
             + "from an older copy, or another machine runs a copy of it. "
-            + "It allocates no addresses until it has an id of its own. {}Until it has rejoined, "
-            + "no container can start here. If no other machine runs as this host, run 'meshnet rejoin', and restart "
-            + "the containers that are running. If one does, this host may be the original: first run "
-            + "'meshnet rejoin --clone' on the copy",
+            + "{}No container can start here until it has a new id, which it takes by itself once no other machine "
+            + "runs as this host. If one does, run 'meshnet rejoin --clone' on the one that is the copy",
         ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
         ["host-removed"] = "this host was removed from the mesh ({}by {docker-node1}): "
             + "its containers are cut off from the mesh's networks, and other hosts "

@@ -108,7 +108,7 @@ public sealed class IdentityConflictTests
         Assert.True(cluster.RunUntil(() => older.Events.Any(one => one is MembershipEvent.Quarantined), TimeSpan.FromSeconds(20)));
         string reason = older.Events.OfType<MembershipEvent.Quarantined>().Single().Reason;
         Assert.All(
-            ["restored from an older copy", "may be the original", "'meshnet rejoin'"],
+            ["restored from an older copy", "takes by itself", "'meshnet rejoin --clone'"],
             part => Assert.Contains(part, reason, StringComparison.Ordinal));
         Assert.DoesNotContain(cluster.Nodes, one => one.Events.Any(happened => happened is MembershipEvent.TwoMachinesOneId));
     }

@@ -49,7 +49,7 @@ internal static class Disks
     /// <summary>The specification of a network stands as long as a container of it runs: its VNI is nobody else's until then (R13).</summary>
     public static void CheckNetworks(World world)
     {
-        if (world.Hosts.Any(host => host.WasRolledBack || host.IsOffForGood || host.WasReset))
+        if (world.Hosts.Any(host => host.WasRolledBack || host.WasRestored || host.IsOffForGood || host.WasReset))
         {
             return;
         }

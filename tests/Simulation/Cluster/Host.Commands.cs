@@ -33,6 +33,9 @@ internal sealed partial class Host
 
     public bool WasReset { get; private set; }
 
+    /// <summary>It has rejoined, so its former id's records are on no host's own disk.</summary>
+    public bool WasRestored { get; private set; }
+
     /// <summary>The errors of its commands that no operator has read yet.</summary>
     public List<string> Errors { get; } = [];
 
@@ -80,6 +83,7 @@ internal sealed partial class Host
     public void ChangeIdentity(FormerSelf former)
     {
         new NodeIdentityStore(Disk, Witness).Change(former, Name, _machine);
+        WasRestored |= !former.IsClone;
         Id = former.Successor;
         WasRolledBack = false;
     }

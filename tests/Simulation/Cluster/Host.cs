@@ -134,7 +134,7 @@ internal sealed partial class Host
     public bool IsLeaving { get; set; }
 
     /// <summary>Its disk was set back: what it says of itself from then on is nobody's truth (R9).</summary>
-    public bool WasRolledBack { get; private set; }
+    public bool WasRolledBack { get; set; }
 
     /// <summary>An operator has asked for its removal.</summary>
     public bool IsCondemned { get; set; }
@@ -334,7 +334,11 @@ internal sealed partial class Host
         EngineAdapter engine = new(Engine);
         QuietGateway gateway = new();
         MeshNodeSetup setup = new(
-            new SwimIdentity(Id, Name, Address, started.Epoch, nonce) { IsJoining = rows.MustJoin(Id) },
+            new SwimIdentity(Id, Name, Address, started.Epoch, nonce)
+            {
+                IsJoining = rows.MustJoin(Id),
+                FormerEpoch = started.FormerEpoch,
+            },
             rows.Founds,
             Record,
             started.Node.Secret,

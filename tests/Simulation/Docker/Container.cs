@@ -50,6 +50,9 @@ internal sealed class Container(
     /// <summary>Docker 29 has dropped its network, and would start it with only a loopback interface.</summary>
     public bool HasLostNetwork { get; set; }
 
+    /// <summary>It was disconnected while it ran.</summary>
+    public bool IsDisconnected { get; set; }
+
     public bool IsRunning => ProcessId != 0;
 
     public string SandboxPath => $"/run/docker/netns/{Id[..12]}";

@@ -65,6 +65,28 @@ internal sealed partial class Engine
         }
     }
 
+    /// <summary>
+    /// The model has no running container without a network, so it counts as stopped until it is connected.
+    /// </summary>
+    public async Task<bool> DisconnectRunningAsync(string containerId)
+    {
+        if (Containers.GetValueOrDefault(containerId) is not { } container || !await EndAsync(container))
+        {
+            throw new EngineException(EngineFault.Refused, $"No such container: {containerId}");
+        }
+
+        container.IsDisconnected = true;
+        container.Unlock();
+        return true;
+    }
+
+    public async Task<bool> ConnectRunningAsync(Container container)
+    {
+        container.HasLostNetwork = false;
+        await StartCoreAsync(container);
+        return true;
+    }
+
     /// <summary>Starts a container that exists; what goes wrong is kept in <see cref="Container.StartError"/>.</summary>
     public async Task StartAsync(Container container)
     {
@@ -168,6 +190,7 @@ internal sealed partial class Engine
             await ConnectAsync(container);
             container.ProcessId = ++_lastProcess;
             container.HasRun = true;
+            container.IsDisconnected = false;
             container.StartError = "";
             live.Began(host, container, kernel);
             Events.Emit(EngineEventKind.ContainerStarted, "", container.Id);

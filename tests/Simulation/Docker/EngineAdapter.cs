@@ -59,7 +59,12 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         });
 
     public Task ConnectAsync(string containerId, ConfiguredNetwork network, CancellationToken cancellationToken) =>
-        Answer(() => engine.Containers.GetValueOrDefault(containerId)?.HasLostNetwork = false);
+        engine.Containers.GetValueOrDefault(containerId) is { IsDisconnected: true } running
+            ? AsApi(engine.ConnectRunningAsync(running))
+            : Answer(() => engine.Containers.GetValueOrDefault(containerId)?.HasLostNetwork = false);
+
+    public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) =>
+        AsApi(engine.DisconnectRunningAsync(container));
 
     public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
 
@@ -67,8 +72,12 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
         engine.Containers.GetValueOrDefault(containerId) is { } one
-            ? new(one.Name, one.IsRunning, one.StartError, one.HasLostNetwork ? [] : [new(one.NetworkName, [])])
+            ? new(one.Name, one.IsRunning, one.StartError, NetworksOf(one))
             : null;
+
+    private static ValueArray<ConfiguredNetwork> NetworksOf(Container one) => one.HasLostNetwork || one.IsDisconnected
+        ? []
+        : [new(one.NetworkName, one.WantedAddress is { } address ? [$"--ip={Ipv4.ToText(address)}"] : [])];
 
     public Task<ImmutableArray<EngineNetwork>> ListNetworksAsync(CancellationToken cancellationToken) =>
         Answer(() => engine.Networks.Values.Select(network => network with { Attachments = [] }).ToImmutableArray());

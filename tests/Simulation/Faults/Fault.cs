@@ -40,6 +40,11 @@ internal enum Fault
     AdminFailures,
     Rollbacks,
 
+    /// <summary>
+    /// Whole machines are restored or cloned amid partitions, and rejoin. It is drawn only with rollbacks.
+    /// </summary>
+    Copies,
+
     /// <summary>Hosts are behind NATs and firewalls. It is never drawn, and only with it are the following.</summary>
     Sites,
     NewPublicAddresses,

@@ -20,6 +20,8 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
     private int _rolledBack;
     private int _moves;
 
+    public MachineCopy? Copy { get; } = menu.Has(Fault.Copies) ? new(world, random.Child("copy")) : null;
+
     /// <summary>The weather of the whole run; the rest comes and goes.</summary>
     public void Begin()
     {
@@ -58,6 +60,7 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
         }
 
         _splitVote?.Act();
+        Copy?.Act();
         if (world.Now >= _nextSnapshot)
         {
             _nextSnapshot = world.Now + TimeSpan.FromSeconds(4);
@@ -233,9 +236,10 @@ internal sealed class FaultInjector(World world, Menu menu, Workload workload, S
     private void Partition()
     {
         ulong sides = random.NextUInt64();
-        foreach (Host one in world.Hosts)
+        Host[] hosts = [.. world.Hosts.Where(host => Copy?.MustReachOthers(host) != true)];
+        foreach (Host one in hosts)
         {
-            foreach (Host other in world.Hosts)
+            foreach (Host other in hosts)
             {
                 if (((sides >> (one.Index % 64)) & 1) != ((sides >> (other.Index % 64)) & 1))
                 {

@@ -27,6 +27,13 @@ internal sealed class Menu
         ? With(Enum.GetValues<Fault>().Where(fault => fault > Fault.Sites && random.Next(3) == 0)).Without([Fault.SplitVotes, .. Has(Fault.Rollbacks) ? AgainstRollbacks : []])
         : this;
 
+    /// <summary>Half of the runs with rollbacks copy whole machines instead.</summary>
+    public Menu DrawCopies(SplitMix64 random) => Has(Fault.Rollbacks) && random.Next(2) == 0 ? WithCopies() : this;
+
+    /// <summary>A copy can find the mesh only if the others have kept their addresses.</summary>
+    public Menu WithCopies() => Without([.. AgainstRollbacks, Fault.Rollbacks, Fault.NewAddresses])
+        .With(Fault.Copies, Fault.Partitions);
+
     public bool Has(Fault fault) => _faults.Contains(fault);
 
     public Menu With(params IEnumerable<Fault> faults) => new(_faults.Union(faults));

@@ -29,6 +29,7 @@ internal sealed class SeedRun
         (_seed, _broken, _trace) = (seed, broken, trace);
         _random = new SplitMix64(seed).Child("run");
         _menu = broken.Apply(Menu.Draw(_random)).DrawForSites(_random.Child("site faults"));
+        _menu = broken == Broken.None ? _menu.DrawCopies(_random.Child("copies")) : _menu;
         WorldOptions options = new() { Places = _menu.Has(Fault.Sites) ? Placement.Draw(nodes, _random.Child("sites")) : [] };
         _world = new World(seed, nodes, broken, _menu.Has(Fault.PushTrees) ? options.WithPushTrees() : options, trace);
     }
@@ -75,6 +76,7 @@ internal sealed class SeedRun
         FaultInjector faults = new(_world, _menu, workload, _random.Child("trouble"));
         Live(workload, faults);
         faults.Heal();
+        faults.Copy?.Settle();
         ComeToRest(workload);
         if (!_menu.Has(Fault.Rollbacks))
         {

@@ -32,6 +32,8 @@ internal sealed record Broken(
 
     public static readonly Broken NoneWithSites = None with { Faults = menu => menu.With(Fault.Sites) };
 
+    public static readonly Broken NoneWithCopies = None with { Faults = menu => menu.WithCopies() };
+
     public static readonly Broken[] All =
     [
         new("accept-old-grants", "R2", "a grant that was taken before is taken again", Sabotage.AcceptOldGrants),

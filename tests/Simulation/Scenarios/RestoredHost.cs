@@ -1,4 +1,7 @@
+using MeshNet.Actors.Health;
 using MeshNet.Protocol.Lifecycle.Procedures;
+using MeshNet.Protocol.Membership;
+using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
 
 namespace MeshNet.Simulation.Scenarios;
@@ -8,7 +11,11 @@ internal static class RestoredHost
 {
     private const string Network = "demo";
     private const uint Fixed = 0x0A4D00C8;
+    private const int NewAddress = 9_000;
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
+
+    /// <summary>Much less than it takes to find a host dead.</summary>
+    private static readonly TimeSpan s_atOnce = TimeSpan.FromSeconds(1);
 
     public static void Play(int nodes, ulong seed, TextWriter output)
     {
@@ -16,16 +23,26 @@ internal static class RestoredHost
         Host other = stage.Hosts[0] == host ? stage.Hosts[1] : stage.Hosts[0];
         Stage.Ask<Acknowledged>(other, Clients(other).Single(client => client.Name == "lost").Revocation);
         AddClient(host, "later", 3);
+        Stage.Ask<Acknowledged>(host, new ExportBridge("lan", Block.Of(IPNetwork.Parse("172.19.0.0/24"))));
         stage.Run(host, Network, "unsaved");
         stage.Run(other, Network, "beside");
+        bool isRotated = stage.World.Random.Child("key").Next(3) == 0;
+        if (isRotated)
+        {
+            stage.Workload.RotateKey(other);
+            stage.Pass(60_000);
+        }
+
         Converge(stage);
         string[] before = Places(other, host.Id);
         NodeId former = host.Id;
 
         SplitMix64 random = stage.World.Random.Child("restore");
-        Host[] apart = [.. stage.Hosts.Where(one => one != host && one != other && random.Next(3) == 0)];
-        stage.Part(apart);
-        Restore(stage, host, random);
+        bool isMoved = random.Next(3) == 0;
+        RestoreAmidPartitions(stage, host, other, random, isMoved);
+        TimeSpan bound = isMoved || isRotated ? s_minute : s_atOnce;
+        stage.Until(bound, () => FindUsed(other, former));
+        stage.Until(bound, () => isMoved || Names(other, host) ? null : "no other host says so");
         if (random.Next(2) == 0)
         {
             stage.Until(s_minute, () => Poll(host, host.Id == former ? "it has no new id" : null));
@@ -35,11 +52,13 @@ internal static class RestoredHost
         }
 
         TimeSpan back =
-            stage.Until(s_minute, () => Poll(host, host.Id == former ? "no new id" : Down(host, "web")), 500);
+            stage.Until(s_minute, () => Poll(host, host.Id == former ? "no new id" : Unknown(host, other)), 500);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"web runs after {back.TotalSeconds:F1} s"));
         stage.Pass(20_000);
         Disks.CheckOwners(stage.World);
-        Stage.Require(Down(host, "db") is not null, "I1", "db has its address without an operator's word");
+        Stage.Require(Endpoint(other, host.Id, "db") is null, "I1", "db has its address without an operator's word");
+        bool hasName = !Endpoint(other, host.Id, "web")!.NameLoses;
+        Stage.Require(hasName != isMoved, "R9", "a name must pass at once in place, and never at another address");
 
         // With hosts apart, this may find no majority, or leave the take-over waiting.
         Task<StepFailure?> first = host.Rejoin(RejoinKind.Confirmed);
@@ -51,10 +70,13 @@ internal static class RestoredHost
             Rejoin(stage, host, RejoinKind.Confirmed);
         }
 
-        stage.Until(2 * s_minute, () => Stage.Status(host).Standing.Problem?.Message ?? Down(host, "db"), 500);
+        stage.Until(2 * s_minute, () => Stage.Status(host).Standing.Problem?.Message, 500);
+        stage.Until(s_minute, () => Unknown(host, other, "db"), 500);
         Converge(stage);
         string[] after = Places(other, host.Id);
         Stage.Require(after.SequenceEqual(before), "R9", $"{string.Join(' ', before)} are {string.Join(' ', after)}");
+
+        Stage.Require(Stage.View(other).Bridges[host.Id] is [{ Name: "lan" }], "R9", "the bridge is not exported");
 
         // The checks at rest know only containers.
         Array.ForEach([.. Clients(host)], client => Stage.Ask<Acknowledged>(host, client.Revocation));
@@ -110,22 +132,48 @@ internal static class RestoredHost
             int index = stage.Hosts.Count;
             Host clone = new(stage.World, index, stage.World.Random.Child($"clone {index}"));
             clone.BecomeCloneOf(original);
-            stage.Run(original, Network, $"since{index}");
+            if (stage.World.Random.Child("since").Next(2) == 0)
+            {
+                stage.Run(original, Network, $"since{index}");
+            }
+            else
+            {
+                original.Crash();
+                original.Start();
+            }
+
             stage.Pass(10_000);
             stage.World.Hosts.Add(clone);
             stage.Part(isCutOff ? [original] : []);
             clone.Start();
+            clone.Engine.Start();
             stage.Pass(30_000);
-            Stage.Require(!Stage.Status(clone).Standing.IsRejoinDue, "R9", "a copy would rejoin by itself");
+            stage.Until(s_minute, () => Poll(clone, isCutOff && clone.Id == original.Id ? "no new id" : null), 500);
+            stage.Pass(10_000);
+            if (isCutOff)
+            {
+                Container twin = stage.Run(clone, Network, "web");
+                stage.Pass(1000);
+                Stage.Require(Endpoint(other, clone.Id, "web")!.NameLoses, "R9", "the clone has taken a name");
+                stage.Remove(clone, twin);
+            }
+
             Rejoin(stage, clone, isCutOff ? RejoinKind.Clone : RejoinKind.Confirmed);
+            stage.Pass(10_000);
+            Task<Container> refused = clone.Engine.RunAsync("web", Network, null, restartsAlways: false);
+            stage.Until(s_minute, () => refused.IsCompleted ? null : "a start hangs");
+            Stage.Require(refused.IsFaulted, "R9", "the clone runs a container with a name of the original's");
             stage.World.Underlay.HealCuts();
             stage.Pass(30_000);
             Disks.CheckOwners(stage.World);
             Stage.Require(Places(other, clone.Id).Length == 0, "R9", "the clone has taken something over");
             Stage.Require(Places(other, original.Id).SequenceEqual(before), "R9", "the original has lost something");
             Stage.Require(Down(original, "db") is null, "R9", "the original's container is down");
-            output.WriteLine($"the original is {Stage.Status(original).Standing.Phase}");
+            Stage.Require(!Stage.Status(original).Standing.IsRetired, "R9", "the original is in quarantine");
+            Stage.Require(!Endpoint(other, original.Id, "web")!.NameLoses, "R9", "the original has lost a name");
         }
+
+        output.WriteLine("both clones are hosts of their own");
     }
 
     private static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)
@@ -151,8 +199,24 @@ internal static class RestoredHost
         Disks.CheckOwners(stage.World);
     }
 
+    private static void RestoreAmidPartitions(Stage stage, Host host, Host other, SplitMix64 random, bool isMoved)
+    {
+        Host[] apart = [.. stage.Hosts.Where(one => one != host && one != other && random.Next(3) == 0)];
+        bool bootsAlone = random.Next(2) == 0;
+        stage.Part(bootsAlone ? [host] : apart);
+        Restore(stage, host, random, isMoved ? Addresses.Of(NewAddress, false) : null);
+        if (bootsAlone)
+        {
+            stage.Until(s_minute, () => Down(host, "web"), 500);
+            stage.World.Underlay.HealCuts();
+            stage.Part(apart);
+        }
+
+        stage.Until(s_minute, () => Stage.Status(host).Standing.IsRetired ? null : "it is not in quarantine");
+    }
+
     /// <summary>Restarts in between make it likely that the copy's next start has the lower epoch.</summary>
-    private static void Restore(Stage stage, Host host, SplitMix64 random)
+    private static void Restore(Stage stage, Host host, SplitMix64 random, IPEndPoint? address = null)
     {
         for (int starts = host.IsUp ? random.Next(3) : 0; starts > 0; starts--)
         {
@@ -164,6 +228,11 @@ internal static class RestoredHost
         host.LosePower();
         stage.Pass(random.Next(20_000));
         host.RestoreSnapshot();
+        if (address is not null)
+        {
+            host.Move(address);
+        }
+
         host.Start();
         host.Engine.Start();
         stage.Until(s_minute, () => host.HasEntered ? null : "it does not start");
@@ -186,6 +255,19 @@ internal static class RestoredHost
         host.Engine.Containers.Values.Single(one => one.Name == name) is { IsRunning: false } down
             ? $"{name} does not run: {down.StartError}"
             : null;
+
+    private static EndpointView? Endpoint(Host seenBy, NodeId owner, string name) =>
+        Stage.View(seenBy).Networks.Values.SelectMany(network => network.Endpoints.Values)
+            .FirstOrDefault(one => one.Owner == owner && one.Name == name);
+
+    private static string? Unknown(Host host, Host seenBy, string name = "web") =>
+        Down(host, name) ?? (Endpoint(seenBy, host.Id, name) is null ? $"{seenBy.Name} does not know {name}" : null);
+
+    private static string? FindUsed(Host seenBy, NodeId former) =>
+        Endpoint(seenBy, former, "unsaved") is { IsOnDeadHost: false } ? $"{seenBy.Name} uses a dead container" : null;
+
+    private static bool Names(Host seenBy, Host quarantined) => ProblemBoard.Of(seenBy.System!).Reported
+        .Any(problem => problem.Type == MemberProblems.PeerQuarantined && problem.Subject == quarantined.Name);
 
     private static void AddClient(Host host, string name, byte key) => Stage.Ask<Acknowledged>(
         host, new AddClient(name, [Network], new([.. Enumerable.Repeat(key, WireGuardKey.Length)]), Expires: null));

@@ -113,7 +113,7 @@ internal sealed class DroppedNetworks(IDurableStore store, Func<string, StoredCo
         EndStart(row.Id, atRisk);
     }
 
-    private static Problem ToProblem(string container, ConfiguredNetwork network)
+    public static Problem ToProblem(string container, ConfiguredNetwork network)
     {
         string[] arguments = [.. network.Options, network.Name, container];
         string command = ShellCommand.Of($"docker network connect {arguments}");

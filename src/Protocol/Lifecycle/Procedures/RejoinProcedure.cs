@@ -48,6 +48,7 @@ public sealed class RejoinProcedure(HostLife life, ReadBucket read, ProcedureTim
         yield return new HostStep.AskMembership(new GetMembershipView(), times.Answer);
         MembershipView members = (MembershipView)Answer!;
         FormerSelf? former = FormerSelf.Read(read, members.Self);
+        former = former is { IsClone: true } && _standing.Phase == HostPhase.Member ? null : former;
         bool needsId = _standing.Phase == HostPhase.Quarantined || (kind == RejoinKind.Clone && HasTwin(members));
         former = needsId ? GiveUp(members) : former;
         if (Refusal(members, former, needsId) is { } refusal)
@@ -76,7 +77,8 @@ public sealed class RejoinProcedure(HostLife life, ReadBucket read, ProcedureTim
             orderby member.Status, member.IsOutboundOnly
             select member.Address;
         bool isClone = kind == RejoinKind.Clone || members.Identity == IdentityState.Clone;
-        return new(members.Self, next, isClone, [.. contacts.Take(ContactsMax)]);
+        bool isInPlace = _standing.IsInPlace && !isClone;
+        return new(members.Self, next, isClone, [.. contacts.Take(ContactsMax)]) { IsInPlace = isInPlace };
     }
 
     private string? Refusal(MembershipView members, FormerSelf? former, bool needsId) => former switch
@@ -146,7 +148,8 @@ public sealed class RejoinProcedure(HostLife life, ReadBucket read, ProcedureTim
         return kind switch
         {
             _ when former.IsClone => [],
-            RejoinKind.Clone => Restart(new HostStep.Commit(FormerSelf.Deletion)),
+            RejoinKind.Clone =>
+                Restart(new HostStep.ChangeIdentity(former with { IsClone = true, IsInPlace = false })),
             RejoinKind.Confirmed => Replace(former.Id),
             _ => [],
         };
