@@ -27,9 +27,9 @@ public interface IEngine
 
     /// <summary>
     /// The same for a dockerd that is starting its containers, and answers only afterwards. A container without
-    /// Docker's networks is read from the files in <paramref name="engineRoot"/>.
+    /// Docker's networks is read from its files.
     /// </summary>
-    Task<EngineContainer?> FindStartingAsync(string engineRoot, string id, CancellationToken cancellationToken);
+    Task<EngineContainer?> FindStartingAsync(string id, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="FindContainerAsync"/>
     Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken);

@@ -49,10 +49,9 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public async Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
         (await ListAsync(Filter("id", id), cancellationToken)).FirstOrDefault(row => row.Id == id);
 
-    public Task<EngineContainer?> FindStartingAsync(
-        string engineRoot, string id, CancellationToken cancellationToken) => Call(async () =>
+    public Task<EngineContainer?> FindStartingAsync(string id, CancellationToken cancellationToken) => Call(async () =>
     {
-        string path = ContainerConfigFile.PathOf(engineRoot, id);
+        string path = ContainerConfigFile.PathOf(DockerdConfiguration.FindRoot(), id);
         return ContainerConfigFile.Read(path, json => ContainerConfigFile.RowOf(id, json))
             is ({ NetworkMode: EngineNames.NoneMode } row, var image)
             ? row with { Labels = await LabelsOfAsync(id, image, row.Labels, cancellationToken) }

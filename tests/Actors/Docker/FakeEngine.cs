@@ -156,8 +156,8 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
         Answer($"find {id}", () => Containers.Find(container => container.Id == id));
 
-    public Task<EngineContainer?> FindStartingAsync(
-        string engineRoot, string id, CancellationToken cancellationToken) => FindContainerAsync(id, cancellationToken);
+    public Task<EngineContainer?> FindStartingAsync(string id, CancellationToken cancellationToken) =>
+        FindContainerAsync(id, cancellationToken);
 
     public Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken) =>
         Answer($"find {name}", () => Containers.Find(container => container.Name == name));

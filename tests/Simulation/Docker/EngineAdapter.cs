@@ -21,8 +21,8 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task<EngineContainer?> FindContainerAsync(string id, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.TryGetValue(id, out Container? container) ? Row(container) : null);
 
-    public Task<EngineContainer?> FindStartingAsync(
-        string engineRoot, string id, CancellationToken cancellationToken) => FindContainerAsync(id, cancellationToken);
+    public Task<EngineContainer?> FindStartingAsync(string id, CancellationToken cancellationToken) =>
+        FindContainerAsync(id, cancellationToken);
 
     public Task<EngineContainer?> FindContainerNamedAsync(string name, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.Values.Where(container => container.Name == name).Select(Row).FirstOrDefault());

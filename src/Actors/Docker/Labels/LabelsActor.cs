@@ -415,7 +415,7 @@ internal sealed class LabelsActor : WorkQueueActor
 
     private void LookUp(string id, StartPhase phase) => Await(
         _isEngineAway && phase == StartPhase.Begun
-            ? _engine.FindStartingAsync(_description.RootDirectory, id, CancellationToken.None)
+            ? _engine.FindStartingAsync(id, CancellationToken.None)
             : _engine.FindContainerAsync(id, CancellationToken.None),
         container => new Seen(id, container, phase),
         _ => new Unseen(id));
