@@ -66,6 +66,9 @@ public sealed class DockerActor : WorkQueueActor
         _repair = Child("repair", () => new RepairActor(engine, processes, store, options));
         _reconnect = Child("reconnect", () => new ReconnectActor(engine, processes, store, options));
         _references = Child("references", () => new ReferencesActor(mesh.Mesh, _repair));
+
+        // The child may start only after the first publication, and the repairer waits for its answer to that.
+        Context.System.EventStream.Subscribe<InspectedContainers>(_references);
         _labels = Child("labels", () => new LabelsActor(engine, processes, mesh, options));
         IActorRef inspector = Child("inspect", () => new InspectActor(engine, options));
         Child("ports", () => new ClosedPortsActor(mesh.Gateway));

@@ -35,7 +35,6 @@ internal sealed class ReferencesActor : MatchingActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         _mesh.Tell(GetMeshView.Instance);
     }
 
