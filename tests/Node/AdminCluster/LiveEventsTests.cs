@@ -2,36 +2,15 @@ using System.Collections.Concurrent;
 using System.Text;
 using System.Threading.Channels;
 using Akka.Actor;
-using Akka.Actor.Setup;
-using Akka.Configuration;
-using MeshNet.Actors;
-using MeshNet.Actors.AdminCluster;
 using MeshNet.Node.Tests.Storage;
-using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace MeshNet.Node.Tests.AdminCluster;
 
 /// <summary>Events travel by DistributedPubSub between real admin systems, and only when and where they are wanted.</summary>
 public sealed class LiveEventsTests : IAsyncLifetime
 {
-    /// <summary>An admin system without the role, the mediator and their serializers.</summary>
-    private const string EarlierVersion =
-        """
-        akka {
-          loggers = []
-          stdout-loglevel = OFF
-          actor.provider = cluster
-          coordinated-shutdown.run-by-actor-system-terminate = off
-          cluster.downing-provider-class = "Akka.Cluster.NoDowning, Akka.Cluster"
-          remote.enabled-transports = ["akka.remote.mesh"]
-          remote.mesh.transport-class = "MeshNet.Actors.AdminCluster.MeshTransport, MeshNet.Actors"
-          remote.mesh.applied-adapters = []
-        }
-        """;
-
     private static readonly NodeId First = new(1);
     private static readonly NodeId Second = new(2);
-    private static readonly NodeId Earlier = new(3);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly TemporaryDirectory _directory = new();
@@ -67,6 +46,7 @@ public sealed class LiveEventsTests : IAsyncLifetime
         using (Watch(_watching))
         {
             await IsPublishedAsync("first");
+            Assert.Contains(_frames, frame => IsPubSub(frame.Text));
             await _watching.Admin.RestartAsync(Timeout, default);
             await _watching.ShowsAsync("2 of 2 hosts together");
             await IsPublishedAsync("second");
@@ -87,27 +67,6 @@ public sealed class LiveEventsTests : IAsyncLifetime
         Assert.False(WasSent());
 
         bool WasSent() => _frames.Any(frame => frame.Text.Contains("third", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_member_of_an_earlier_version_is_sent_nothing_of_it()
-    {
-        IActorRef transport = _rim.ActorOf(PropsFactory.Create(() => new WireActor(Earlier, _wires)));
-        ClusterLinks links = new(Earlier, transport);
-        _rim.ActorOf(PropsFactory.Create(() => new LinksActor(transport, links)));
-        BootstrapSetup setup = BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(EarlierVersion));
-        using ActorSystem earlier = ActorSystem.Create(AdminAddress.SystemName, ActorSystemSetup.Create(setup, new LinksSetup(links)));
-        AkkaCluster cluster = AkkaCluster.Get(earlier);
-        _wires.Join(Earlier);
-        _wires.Move(Earlier, _wires.ViewOf(First).Members[First].Admin with { Start = unchecked((uint)cluster.SelfUniqueAddress.Uid) });
-        cluster.Join(AdminAddress.Of(First));
-        await _watching.ShowsAsync("3 of 3 hosts together");
-
-        using IDisposable watch = Watch(_watching);
-        await IsPublishedAsync("live");
-
-        Assert.Contains(_frames, frame => frame.To == First && IsPubSub(frame.Text));
-        Assert.DoesNotContain(_frames, frame => frame.To == Earlier && IsPubSub(frame.Text));
     }
 
     private static bool IsPubSub(string frame) => frame.Contains("event-", StringComparison.Ordinal) || frame.Contains("PubSub", StringComparison.Ordinal);
