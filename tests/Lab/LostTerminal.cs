@@ -14,7 +14,10 @@ internal static class LostTerminal
         kill -{signal} -- -$! || true
         """)).Output;
 
-    /// <summary>Waits until no process has that command line any more.</summary>
+    /// <summary>Waits until no process has that command line any more. A reset may try to leave for 30 s.</summary>
     public static Task AwaitEnd(LabHost host, string command) => Eventually.Becomes(
-        $"'{command}' ends", () => host.Exec("pgrep", "-f", $"{command}$"), found => found.ExitCode == 1);
+        $"'{command}' ends",
+        () => host.Exec("pgrep", "-f", $"{command}$"),
+        found => found.ExitCode == 1,
+        TimeSpan.FromMinutes(1));
 }
