@@ -127,12 +127,16 @@ public sealed record EngineContainerDetails(
     /// <summary>It has the capability <c>NET_ADMIN</c>, or is privileged.</summary>
     public bool IsNetAdmin { get; init; }
 
-    /// <summary>The paths inside it at which a volume or a bind mount is writable.</summary>
-    public ImmutableArray<string> WritableMounts { get; init; } = [];
+    /// <summary>Its writable volumes, and then its writable bind mounts.</summary>
+    public ImmutableArray<EngineMount> WritableMounts { get; init; } = [];
 
     /// <summary>What <c>--dns</c> asked for.</summary>
     public ImmutableArray<IPAddress> DnsServers { get; init; } = [];
 }
+
+/// <param name="Source">The path on the host.</param>
+/// <param name="Destination">The path in the container.</param>
+public sealed record EngineMount(string Source, string Destination);
 
 /// <summary>An endpoint as container inspect reports it.</summary>
 /// <param name="NetworkId">The engine's id of the network.</param>

@@ -65,10 +65,11 @@ public interface IContainerProcesses
     /// <summary>Whether a process exists. A container's is gone before the engine reports its exit.</summary>
     bool IsRunning(int process);
 
-    /// <summary>
-    /// Whether a process has a directory of this host's disks mounted at one of these paths. False if it has exited.
-    /// </summary>
-    bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints);
+    /// <summary>A process's first mount that is a directory on this host's disks. Null after its exit.</summary>
+    EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts);
+
+    /// <summary>Whether a directory of the host exists.</summary>
+    bool HasDirectory(string path);
 
     /// <summary>Those of the TCP and UDP ports at which a process's network namespace serves other machines.</summary>
     /// <returns>Null if the process has exited.</returns>

@@ -159,7 +159,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         // A host that has left the mesh forwards nothing.
         ImmutableArray<IngressService> services = view.Nodes.ContainsKey(view.Self) ? _known.All : [];
         bool hasChanged = _followed?.IsSynced != view.IsSynced || services != _services || _followed.Edges != view.Edges
-            || !HostPaths.AreSame(_followed, view) || !ReferenceEquals(_followed.Ingress, view.Ingress);
+            || !HostPaths.AreSame(_followed, view) || !ReferenceEquals(_followed.Ingress, view.Ingress)
+            || (!services.IsEmpty && NetworkView.HaveServicesChanged(_followed, view));
         (_followed, _services) = (view, services);
         if (hasChanged || pass != Pass.Change)
         {

@@ -52,7 +52,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
 
     private void Report(Listed listed, MeshView view)
     {
-        ReportNetworkUses report = new(new NetworkReferences(listed.Networks, view).Uses(listed.Containers));
+        ReportNetworkUses report = new NetworkReferences(listed.Networks, view).Report(listed.Containers);
         NetworkId bound = view.Bindings.GetValueOrDefault(unbind.EngineNetworkId);
         if (view.Networks.GetValueOrDefault(bound) is { Closing: false } open
             && view.Bindings.Values.Count(id => id == open.Id) == 1)
@@ -91,7 +91,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private void FindCause(MeshView view)
     {
         NetworkView? network = _open is { } id ? view.Networks.GetValueOrDefault(id) : null;
-        bool isIdle = network is { Endpoints.IsEmpty: true, Uses.IsEmpty: true };
+        bool isIdle = network is { Endpoints.IsEmpty: true } && !network.Users.Any();
         if (network is null || (isIdle && KeepLabel.MayPrune(view.Self, network)))
         {
             Unbind();
@@ -132,8 +132,8 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         view.Bindings.TryGetValue(unbind.EngineNetworkId, out NetworkId id)
         && view.Networks.TryGetValue(id, out NetworkView? network)
         && network.Endpoints.IsEmpty
-        && !network.Uses.IsEmpty
-        && !network.Uses.ContainsKey(view.Self);
+        && network.Users.Any()
+        && !network.Users.Contains(view.Self);
 
     private void Unbind(bool isPrune = false)
     {

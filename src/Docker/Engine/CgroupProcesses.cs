@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MeshNet.Actors.Docker;
 using MeshNet.Linux.Host;
 
 namespace MeshNet.Docker.Engine;
@@ -69,14 +70,13 @@ public sealed partial class CgroupProcesses
     public bool IsRunning(int process) => NetworkOf(process.ToString(CultureInfo.InvariantCulture)).Length != 0;
 
     /// <summary>Reads the type from mountinfo first, because any call on an unreachable NFS mount would hang.</summary>
-    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints)
+    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts)
     {
         string directory = Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture));
-        return Mount.Parse(Lines(Path.Combine(directory, "mountinfo")))
-            .Where(mount => mount.IsOnDisk)
-            .Select(mount => mount.Point)
-            .Intersect(mountPoints.Select(Path.TrimEndingDirectorySeparator))
-            .Any(path => Directory.Exists($"{directory}/root{path}"));
+        IEnumerable<Mount> mounted = Mount.Parse(Lines(Path.Combine(directory, "mountinfo")));
+        HashSet<string> onDisk = [.. mounted.Where(mount => mount.IsOnDisk).Select(mount => mount.Point)];
+        return mounts.FirstOrDefault(mount => onDisk.Contains(Path.TrimEndingDirectorySeparator(mount.Destination))
+            && Directory.Exists($"{directory}/root{mount.Destination}"));
     }
 
     /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>

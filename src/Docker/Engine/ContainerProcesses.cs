@@ -71,8 +71,10 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public bool IsRunning(int process) => processes.IsRunning(process);
 
-    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) =>
-        processes.HasLocalDirectory(process, mountPoints);
+    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts) =>
+        processes.FindLocalDirectory(process, mounts);
+
+    public bool HasDirectory(string path) => Directory.Exists(path);
 
     public PortRange[]? FindListening(int process, PortRange[] ports)
     {

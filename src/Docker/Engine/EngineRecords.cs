@@ -119,7 +119,13 @@ internal static class EngineRecords
             IsIpv6Off = details.HostConfig?.Sysctls?.Contains(new("net.ipv6.conf.all.disable_ipv6", "1")) == true,
             IsNetAdmin = details.HostConfig?.Privileged == true || Present(details.HostConfig?.CapAdd)
                 .Any(name => name.ToUpperInvariant() is "NET_ADMIN" or "CAP_NET_ADMIN" or "ALL"),
-            WritableMounts = [.. Present(details.Mounts).Where(one => one.RW).Select(one => one.Destination ?? "")],
+            WritableMounts =
+            [
+                .. from mount in Present(details.Mounts)
+                   where mount.RW
+                   orderby mount.Type != "volume", mount.Destination
+                   select new EngineMount(mount.Source ?? "", mount.Destination ?? ""),
+            ],
             DnsServers = [.. Present(details.HostConfig?.DNS).Select(text => IPAddress.TryParse(text, out IPAddress? server) ? server : null).OfType<IPAddress>()],
         };
     }

@@ -33,6 +33,9 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>
     public ValueArray<ComposeService> Services { get; init; } = [];
 
+    /// <summary>False if it only lists removed services, which do not keep a network alive.</summary>
+    public bool HasContainers => !Containers.IsEmpty;
+
     public NetworkUse WithServices(IEnumerable<ComposeService> sorted)
     {
         int bytes = 0;

@@ -23,4 +23,11 @@ public sealed record ReconcileEngine(
 }
 
 /// <summary>The complete set of networks that this engine's containers refer to, running or not. Answer: <see cref="Acknowledged"/>.</summary>
-public sealed record ReportNetworkUses(ImmutableSortedDictionary<NetworkId, NetworkUse> Uses) : IMeshRequest;
+public sealed record ReportNetworkUses(ImmutableSortedDictionary<NetworkId, NetworkUse> Uses) : IMeshRequest
+{
+    /// <summary>The titles of all Compose services that have a container here, on whichever network.</summary>
+    public ValueArray<string> Services { get; init; } = [];
+
+    /// <summary>The data paths of this host's removed services that no longer exist.</summary>
+    public ValueArray<string> DeletedData { get; init; } = [];
+}

@@ -97,6 +97,9 @@ public sealed record NetworkView(
     /// <summary>The containers that refer to it, running or not, by host (R13).</summary>
     public ImmutableSortedDictionary<NodeId, NetworkUse> Uses { get; init; } = ImmutableSortedDictionary<NodeId, NetworkUse>.Empty;
 
+    /// <summary>The hosts with a container that refers to it.</summary>
+    public IEnumerable<NodeId> Users => Uses.Where(use => use.Value.HasContainers).Select(use => use.Key);
+
     /// <summary>The multicast groups that containers listen to, by host.</summary>
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; init; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;
@@ -111,8 +114,14 @@ public sealed record NetworkView(
     public static bool HaveSameServices(NetworkView? former, NetworkView? now) =>
         ReferenceEquals(former?.Uses, now?.Uses) || ServicesOf(former).SequenceEqual(ServicesOf(now));
 
-    private static IEnumerable<(NodeId, ComposeService)> ServicesOf(NetworkView? network) =>
-        network?.Uses.SelectMany(use => use.Value.Services, (use, service) => (use.Key, service)) ?? [];
+    /// <summary>Whether the Compose services of any network differ between two views.</summary>
+    public static bool HaveServicesChanged(MeshView? former, MeshView now) =>
+        now.Networks.ChangedSince(former?.Networks).Any(id =>
+            !HaveSameServices(former?.Networks.GetValueOrDefault(id), now.Networks.GetValueOrDefault(id)));
+
+    private static IEnumerable<(NodeId, bool, ComposeService)> ServicesOf(NetworkView? network) =>
+        network?.Uses.SelectMany(use => use.Value.Services, (use, one) => (use.Key, use.Value.HasContainers, one))
+        ?? [];
 
     /// <summary>The changes to a network's endpoints between two views. Null means a view without the network.</summary>
     public static IReadOnlyList<ItemChange<EndpointId, EndpointView>> EndpointChanges(NetworkView? former, NetworkView? now) =>

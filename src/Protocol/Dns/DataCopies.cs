@@ -2,7 +2,8 @@ namespace MeshNet.Protocol.Dns;
 
 /// <summary>
 /// Chooses among the hosts on which a Compose service keeps its own copy of the data, so that one client's writes all
-/// reach one copy (I20). A copy also counts while it is stopped or its host is dead, because it may come back.
+/// reach one copy (I20). A copy also counts while it is stopped or its host is dead, because it may come back, and
+/// without a container if it has clients to keep.
 /// </summary>
 public static class DataCopies
 {
@@ -37,6 +38,7 @@ public static class DataCopies
         {
             ComposeService? copy = use.Services
                 .Where(one => one is { Bridge: "", HasSeparateData: false } && byService.Contains(one.Title))
+                .Where(one => !one.IsRemoved || one.IsCopy)
                 .MinBy(one => one.Since);
             bool mayReturn = copy is not null && !without.Contains(host) && (isCommon || Has(copy, name!));
             if (copy is not null && (ages.ContainsKey(host) || mayReturn))
@@ -45,7 +47,11 @@ public static class DataCopies
             }
         }
 
-        return [.. ages.OrderBy(host => host.Value).Select(host => host.Key)];
+        // A host without containers has no client of its own, so only the oldest copy has any.
+        IEnumerable<NodeId> hosts = ages.OrderBy(host => host.Value).Select(host => host.Key);
+        return [.. hosts.Where((host, rank) => rank == 0 || HasClients(host))];
+
+        bool HasClients(NodeId host) => network.Uses.GetValueOrDefault(host)?.HasContainers != false;
     }
 
     /// <summary>The client's own host if that has a copy, else the oldest. Null without a second copy.</summary>

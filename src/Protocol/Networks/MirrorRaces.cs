@@ -126,7 +126,7 @@ public sealed class MirrorRaces(MeshContext context, NetworkBindings bindings)
     }
 
     private bool CompletesProject(Mirror mirror) =>
-        context.Journal.Value(RecordKey.NetworkUse(mirror.Network)) is null
+        !OwnUses.Of(context, mirror.Network).HasContainers
         && context.Table.Networks.WhereOpen()
             .Where(network => !network.NameLoses && NetworkDifferences.AreOfOneProject(network.Record, mirror.Record))
             .All(network => bindings.IsBound(network.Id));

@@ -304,7 +304,8 @@ public sealed class NetworkService(
     public void Report(long request, ReportNetworkUses asked)
     {
         IEnumerable<NetworkView?> redefined = Handles.Waiting.Select(one => context.Table.OpenByName(one.Draft!.Name));
-        Uses.Report(asked.Uses.RemoveRange(redefined.OfType<NetworkView>().Select(network => network.Id)));
+        IEnumerable<NetworkId> replaced = redefined.OfType<NetworkView>().Select(network => network.Id);
+        Uses.Report(asked with { Uses = asked.Uses.RemoveRange(replaced) });
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 

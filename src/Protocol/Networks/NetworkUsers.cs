@@ -56,7 +56,7 @@ internal static class NetworkUsers
     {
         string name = network.Record.Name;
         IEnumerable<NodeId> owners = network.Endpoints.Values.Where(endpoint => !endpoint.IsClient)
-            .Select(endpoint => endpoint.Owner).Union(network.Uses.Keys);
+            .Select(endpoint => endpoint.Owner).Union(network.Users);
         string hosts = string.Join(", ", owners.Select(context.Table.NameOf).Order(StringComparer.Ordinal));
         string changed = $"network {name} cannot be changed ({string.Join("; ", differences.Take(NamedMax))})";
         if (RefusalForContainers(context, network) is null && RefusalWhileIdle(network) is { } kept)

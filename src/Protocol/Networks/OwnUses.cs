@@ -6,19 +6,29 @@ namespace MeshNet.Protocol.Networks;
 /// </summary>
 public sealed class OwnUses(MeshContext context)
 {
+    private static readonly NetworkUse s_none = NetworkUse.Of([]);
     private static readonly NetworkUse s_claim = NetworkUse.Of(["one that is being created"]);
 
     private ImmutableSortedDictionary<NetworkId, TimeSpan> _claims =
         ImmutableSortedDictionary<NetworkId, TimeSpan>.Empty;
 
+    /// <summary>The networks on which this host lists removed services, as they were at the last check.</summary>
+    private ImmutableSortedDictionary<NetworkId, NetworkView?> _withRemoved =
+        ImmutableSortedDictionary<NetworkId, NetworkView?>.Empty;
+
+    /// <summary>What this host has published.</summary>
+    public static NetworkUse Of(MeshContext context, NetworkId network) =>
+        context.Journal.Value(RecordKey.NetworkUse(network)) is { } last ? NetworkUse.Decode(last) : s_none;
+
     public bool IsClaimed(NetworkId network) => _claims.ContainsKey(network);
 
     public void Claim(NetworkId network)
     {
-        if (IsClaimed(network) || context.Journal.Value(RecordKey.NetworkUse(network)) is null)
+        NetworkUse own = Of(context, network);
+        if (IsClaimed(network) || !own.HasContainers)
         {
             _claims = _claims.SetItem(network, context.Now + context.Settings.RequestTimeout);
-            context.Journal.Put(RecordKey.NetworkUse(network), s_claim.Encode());
+            Publish(network, s_claim with { Services = own.Services });
         }
     }
 
@@ -31,24 +41,21 @@ public sealed class OwnUses(MeshContext context)
         }
 
         _claims = _claims.Remove(network);
-        context.Journal.Delete(RecordKey.NetworkUse(network));
+        Publish(network, s_none with { Services = Of(context, network).Services });
         return true;
     }
 
-    public void Report(ImmutableSortedDictionary<NetworkId, NetworkUse> uses)
+    public void Report(ReportNetworkUses report)
     {
-        _claims = _claims.RemoveRange(uses.Keys);
-        foreach (LogEntry entry in context.Journal.Log.OfKind(RecordKind.NetworkUse))
+        _claims = _claims.RemoveRange(report.Uses.Keys);
+        IEnumerable<NetworkId> published =
+            context.Journal.Log.OfKind(RecordKind.NetworkUse).Select(entry => entry.Key.NetworkId);
+        NetworkId[] networks = [.. report.Uses.Keys.Union(published).Where(network => !IsClaimed(network))];
+        foreach (NetworkId network in networks)
         {
-            if (!uses.ContainsKey(entry.Key.NetworkId) && !IsClaimed(entry.Key.NetworkId))
-            {
-                context.Journal.Delete(entry.Key);
-            }
-        }
-
-        foreach ((NetworkId network, NetworkUse use) in uses)
-        {
-            context.Journal.Put(RecordKey.NetworkUse(network), WithHistory(network, use).Encode());
+            NetworkUse use = report.Uses.GetValueOrDefault(network, s_none);
+            ServiceHistory history = new(context, context.Table.Network(network));
+            Publish(network, use.WithServices(history.Next(Of(context, network).Services, use.Services, report)));
         }
     }
 
@@ -61,25 +68,30 @@ public sealed class OwnUses(MeshContext context)
                 EndClaim(network);
             }
         }
+
+        foreach ((NetworkId id, NetworkView? last) in _withRemoved)
+        {
+            NetworkView? network = context.Table.Network(id);
+            if (!ReferenceEquals(network, last))
+            {
+                NetworkUse own = Of(context, id);
+                Publish(id, own.WithServices(new ServiceHistory(context, network).Needed(own.Services)));
+            }
+        }
     }
 
-    /// <summary>A service keeps its age, and the aliases that Docker tells only while it runs.</summary>
-    private NetworkUse WithHistory(NetworkId network, NetworkUse use)
+    private void Publish(NetworkId network, NetworkUse use)
     {
-        if (use.Services.IsEmpty)
+        _withRemoved = use.Services.Any(service => service.IsRemoved)
+            ? _withRemoved.SetItem(network, context.Table.Network(network))
+            : _withRemoved.Remove(network);
+        if (use.HasContainers || !use.Services.IsEmpty)
         {
-            return use;
+            context.Journal.Put(RecordKey.NetworkUse(network), use.Encode());
         }
-
-        ValueArray<ComposeService> own =
-            context.Journal.Value(RecordKey.NetworkUse(network)) is { } last ? NetworkUse.Decode(last).Services : [];
-        ILookup<(string, string, string), ComposeService> known =
-            own.ToLookup(one => (one.Project, one.Name, one.Bridge));
-        IEnumerable<NetworkUse> all = context.Table.Network(network)?.Uses.Values ?? [];
-        ulong next = all.SelectMany(one => one.Services).Select(one => one.Since).DefaultIfEmpty().Max() + 1;
-        return use.WithServices(
-            from service in use.Services
-            let former = known[(service.Project, service.Name, service.Bridge)].FirstOrDefault()
-            select service with { Since = former?.Since ?? next, Aliases = service.Aliases ?? former?.Aliases });
+        else
+        {
+            context.Journal.Delete(RecordKey.NetworkUse(network));
+        }
     }
 }

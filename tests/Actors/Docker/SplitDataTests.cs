@@ -43,7 +43,7 @@ public sealed class SplitDataTests : EngineTestKit
             Endpoints = [new(EngineFront, Mesh.EngineId('e'), [])],
             Labels = Mesh.Labels(
                 ("com.docker.compose.project", "shop"), ("com.docker.compose.service", "db"), (label, value)),
-            WritableMounts = [mount],
+            WritableMounts = [new("/srv/db", mount)],
         };
 
         Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: Mesh.EngineId('c')));

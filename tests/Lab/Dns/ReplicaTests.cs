@@ -89,6 +89,53 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
         }
     }
 
+    [LongFact]
+    public async Task Clients_stay_with_their_copy_through_down_and_a_prune_until_its_volume_is_removed()
+    {
+        const string Shop = """
+            version: "2.4"
+            x-idle: &idle {image: lab, command: sleep 100000, stop_signal: SIGKILL}
+            services: {db: {<<: *idle, volumes: ["kept:/data"]}}
+            volumes: {kept: {}}
+            networks: {default: {driver: meshnet, ipam: {driver: meshnet}}}
+            """;
+        string first = await Up(Node1);
+        await Eventually.Prints("it is mirrored", () => Node3.Docker("network", "inspect", "shop_default"), _ => true);
+        await Node3.RunIdle("far", "--network", "shop_default");
+        await Up(Node2);
+        await Node2.RunIdle("near", "--network", "shop_default");
+        await StatusHas("on each of docker-node1, docker-node2");
+        Assert.Equal(first, await Resolve(Node3, "far", "db"));
+
+        await Run(Node1, "down");
+        await StatusHas("docker-node1 (no container, but the volume shop_kept), docker-node2");
+        Assert.Empty(await Resolve(Node3, "far", "db"));
+        first = await Up(Node1);
+        await Eventually.Becomes("the far client is back", () => Resolve(Node3, "far", "db"), text => text == first);
+
+        await Run(Node2, "stop");
+        _ = (await Node2.Docker("container", "prune", "-f")).Output;
+        await StatusHas("docker-node1, docker-node2 (no container, but the volume shop_kept)");
+        Assert.Empty(await Resolve(Node2, "near", "db"));
+
+        _ = (await Node2.Docker("volume", "rm", "shop_kept")).Output;
+        await Eventually.Becomes("the near client moves", () => Resolve(Node2, "near", "db"), text => text == first);
+        await Eventually.Prints("all is well", () => Node3.MeshNet("status", "--check"), _ => true);
+
+        Task StatusHas(string part) => Eventually.Becomes(
+            $"status says '{part}'", async () => (await Node3.MeshNet("status")).Stdout, text => text.Contains(part));
+
+        async Task Run(LabHost host, params string[] command) => _ = (await host.Exec(
+            Command.DefaultTimeout, [Node1.Compose, "-p", "shop", "-f", "-", .. command], input: Shop)).Output;
+
+        async Task<string> Up(LabHost host)
+        {
+            await Run(host, "up", "-d");
+            string id = (await host.Docker("ps", "-q", "--filter", "label=com.docker.compose.service=db")).Output;
+            return await host.AddressOf(id, "shop_default");
+        }
+    }
+
     [Fact]
     public async Task A_network_with_shared_names_has_one_name_on_every_host()
     {

@@ -93,7 +93,11 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(
             RecordKind.NetworkUse,
             new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }
-                .WithServices([new("shop", "db", "shop_default") { Aliases = ["sql"], Since = 2 }]).Encode(),
+                .WithServices(
+                [
+                    new("shop", "db", "shop_default") { Aliases = ["sql"], Since = 2 },
+                    new("shop", "files", "") { DataPath = "/srv/files", IsRemoved = true },
+                ]).Encode(),
             bytes => NetworkUse.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
         new(

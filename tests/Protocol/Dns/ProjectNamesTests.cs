@@ -126,7 +126,7 @@ public sealed class ProjectNamesTests
         Network(1, "proxy", "10.0.0.0/24", endpoints) with
         {
             Uses = services.ToImmutableSortedDictionary(
-                one => new NodeId(one.Host), one => NetworkUse.Of([]).WithServices([one.Service])),
+                one => new NodeId(one.Host), one => NetworkUse.Of(["app"]).WithServices([one.Service])),
         };
 
     private static NameTable Table(

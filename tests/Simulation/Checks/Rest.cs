@@ -269,7 +269,7 @@ internal sealed class Rest(World world)
         MeshView view = View(host);
         EngineContainer[] containers = [.. host.Engine.Containers.Values.Select(EngineAdapter.Row)];
         NetworkReferences references = new(host.Engine.Networks.Values, view);
-        ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(containers);
+        ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Report(containers).Uses;
         foreach (NetworkView network in view.Networks.Values)
         {
             // The containers of a host that has redefined a network wait for the new one, and must not keep the old one alive.

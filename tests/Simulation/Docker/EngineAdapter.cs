@@ -119,7 +119,9 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public bool IsRunning(int process) => engine.Containers.Values.Any(container => container.ProcessId == process);
 
-    public bool HasLocalDirectory(int process, ImmutableArray<string> mountPoints) => false;
+    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts) => null;
+
+    public bool HasDirectory(string path) => false;
 
     public PortRange[]? FindListening(int process, PortRange[] ports) => null;
 

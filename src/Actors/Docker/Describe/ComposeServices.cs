@@ -7,11 +7,18 @@ internal sealed class ComposeServices
 {
     private readonly List<(NetworkId Network, ComposeService Service)> _onMesh = [];
     private readonly List<ComposeService> _onBridges = [];
+    private readonly SortedSet<string> _titles = new(StringComparer.Ordinal);
+
+    /// <summary>Of all services, on whichever network.</summary>
+    public ValueArray<string> Titles => [.. _titles];
 
     /// <param name="running">Null unless it runs. Docker's list has no aliases.</param>
     /// <param name="networks">Its mesh networks, each with its name.</param>
     public void Add(
-        EngineContainer container, EngineContainerDetails? running, IEnumerable<(NetworkId Id, string Name)> networks)
+        EngineContainer container,
+        EngineContainerDetails? running,
+        string dataPath,
+        IEnumerable<(NetworkId Id, string Name)> networks)
     {
         if (!container.Labels.TryGetValue(ComposeNames.ProjectLabel, out string? project)
             || !container.Labels.TryGetValue(ComposeNames.ServiceLabel, out string? name)
@@ -24,12 +31,13 @@ internal sealed class ComposeServices
         {
             HasSeparateData = SwitchLabel.Read(container.Labels, EngineNames.SeparateDataLabel) == true,
         };
+        _titles.Add(service.Title);
         SortedSet<string> bridges = new(container.References.Select(one => one.NetworkName), StringComparer.Ordinal);
         bridges.ExceptWith(["bridge", "host", EngineNames.NoneMode]);
         foreach ((NetworkId id, string network) in networks)
         {
             bridges.Remove(network);
-            _onMesh.Add((id, service with { Aliases = AliasesOf(running, network, name) }));
+            _onMesh.Add((id, service with { Aliases = AliasesOf(running, network, name), DataPath = dataPath }));
         }
 
         _onBridges.AddRange(

@@ -17,8 +17,11 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
 
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
     /// <param name="running">The details of those that run, by id.</param>
-    public ImmutableSortedDictionary<NetworkId, NetworkUse> Uses(
-        IEnumerable<EngineContainer> containers, IReadOnlyDictionary<string, EngineContainerDetails>? running = null)
+    /// <param name="dataPaths">Where those that run keep their data, by id.</param>
+    public ReportNetworkUses Report(
+        IEnumerable<EngineContainer> containers,
+        IReadOnlyDictionary<string, EngineContainerDetails>? running = null,
+        IReadOnlyDictionary<string, string>? dataPaths = null)
     {
         SortedDictionary<NetworkId, Users> uses = [];
         ComposeServices services = new();
@@ -29,7 +32,8 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
                 from one in networks
                 where view.Networks.GetValueOrDefault(one.Id) is { IsIpamOnly: false }
                 select (one.Id, view.Networks[one.Id].Record.Name);
-            services.Add(container, running?.GetValueOrDefault(container.Id), named);
+            string dataPath = dataPaths?.GetValueOrDefault(container.Id) ?? "";
+            services.Add(container, running?.GetValueOrDefault(container.Id), dataPath, named);
             foreach ((NetworkId network, uint? address) in networks)
             {
                 if (!uses.TryGetValue(network, out Users? use))
@@ -47,12 +51,14 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
             }
         }
 
-        return uses.ToImmutableSortedDictionary(pair => pair.Key, pair => NetworkUse.Of(pair.Value.Names) with
+        return new(uses.ToImmutableSortedDictionary(pair => pair.Key, UseOf)) { Services = services.Titles };
+
+        NetworkUse UseOf(KeyValuePair<NetworkId, Users> pair) => NetworkUse.Of(pair.Value.Names) with
         {
             Fixed = [.. pair.Value.Fixed.Take(NetworkUse.FixedMax)],
             VirtualIps = [.. pair.Value.VirtualIps],
             Services = [.. services.Of(pair.Key)],
-        });
+        };
     }
 
     /// <summary>The references that would fail at the next start because their network was recreated under another id, each with the replacement network.</summary>

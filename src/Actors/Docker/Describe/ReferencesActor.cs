@@ -9,8 +9,13 @@ namespace MeshNet.Actors.Docker.Describe;
 /// (R13), and to the repairer the references that a recreated network has left stale (R14). While the engine is down,
 /// the mesh keeps the last report.
 /// </summary>
-internal sealed class ReferencesActor : MatchingActor
+internal sealed class ReferencesActor : MatchingActor, IWithTimers
 {
+    /// <summary>Docker sends no event when the directory of a bind mount is renamed or deleted.</summary>
+    private static readonly TimeSpan s_dataInterval = TimeSpan.FromSeconds(2);
+
+    private readonly SortedDictionary<string, string> _dataPaths = new(StringComparer.Ordinal);
+    private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly IActorRef _repair;
     private ImmutableSortedDictionary<string, EngineNetwork>? _networks;
@@ -18,10 +23,14 @@ internal sealed class ReferencesActor : MatchingActor
     private ImmutableSortedDictionary<string, EngineContainerDetails> _running = InspectedContainers.None.Running;
     private MeshView? _view;
     private bool _isListed;
-    private ImmutableSortedDictionary<NetworkId, NetworkUse>? _reported;
+    private ReportNetworkUses? _reported;
 
-    public ReferencesActor(IActorRef mesh, IActorRef repair)
+    /// <summary>The directories of the copies that the mesh lists for this host without a container.</summary>
+    private string[] _leftData = [];
+
+    public ReferencesActor(IContainerProcesses processes, IActorRef mesh, IActorRef repair)
     {
+        _processes = processes;
         _mesh = mesh;
         _repair = repair;
         Receive<EngineListed>(OnListed);
@@ -30,7 +39,10 @@ internal sealed class ReferencesActor : MatchingActor
         Receive<MeshView>(OnView);
         Receive<Acknowledged>(_ => { });
         Receive<Refused>(_ => _reported = null);
+        Receive<DataDue>(_ => CheckData());
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
@@ -55,6 +67,11 @@ internal sealed class ReferencesActor : MatchingActor
         // Only an inspection tells the aliases of a Compose service.
         bool hasNewAliases = inspected.Running.Values.Any(one => one.Labels.ContainsKey(ComposeNames.ServiceLabel)
             && _running.GetValueOrDefault(one.Id)?.Endpoints.SequenceEqual(one.Endpoints) != true);
+        foreach (string id in inspected.Running.KeysChangedSince(_running, ReferenceEquals))
+        {
+            NoteData(id, inspected.Running.GetValueOrDefault(id));
+        }
+
         _running = inspected.Running;
         bool hasChanged = hasNewAliases || !ReferenceEquals(inspected.Networks, _networks);
         if (inspected.Engine != InspectedContainers.None.Engine && hasChanged)
@@ -63,6 +80,33 @@ internal sealed class ReferencesActor : MatchingActor
             Report();
         }
     }
+
+    private void NoteData(string id, EngineContainerDetails? container)
+    {
+        if (container is null)
+        {
+            _dataPaths.Remove(id);
+        }
+        else if (!container.WritableMounts.IsEmpty && container.Labels.ContainsKey(ComposeNames.ServiceLabel))
+        {
+            _dataPaths[id] = _processes.FindLocalDirectory(container.ProcessId, container.WritableMounts)?.Source ?? "";
+        }
+    }
+
+    private void CheckData()
+    {
+        if (!DeletedData().IsEmpty)
+        {
+            Report();
+        }
+
+        if (_leftData.Length > 0)
+        {
+            Timers.StartSingleTimer(nameof(DataDue), new DataDue(), s_dataInterval);
+        }
+    }
+
+    private ValueArray<string> DeletedData() => [.. _leftData.Where(path => !_processes.HasDirectory(path))];
 
     private void OnContainers(ContainerTable table)
     {
@@ -76,10 +120,23 @@ internal sealed class ReferencesActor : MatchingActor
     private void OnView(MeshView view)
     {
         bool changed = _view is not { } last || HasRelevantChange(last, view);
+        bool hasNewServices = NetworkView.HaveServicesChanged(_view, view);
         _view = view;
         if (changed)
         {
             Report();
+        }
+
+        if (hasNewServices)
+        {
+            _leftData =
+            [
+                .. from network in view.Networks.Values
+                   from service in network.Uses.GetValueOrDefault(view.Self)?.Services ?? []
+                   where service is { IsRemoved: true, IsCopy: true }
+                   select service.DataPath,
+            ];
+            CheckData();
         }
     }
 
@@ -97,11 +154,13 @@ internal sealed class ReferencesActor : MatchingActor
         }
 
         NetworkReferences references = new(_networks, _view);
-        ImmutableSortedDictionary<NetworkId, NetworkUse> uses = references.Uses(_containers.Values, _running);
-        if (_reported is null || !uses.SequenceEqual(_reported))
+        ReportNetworkUses report = references.Report(_containers.Values, _running, _dataPaths);
+        report = report with { DeletedData = DeletedData() };
+        if (_reported is null || !report.Uses.SequenceEqual(_reported.Uses)
+            || report != _reported with { Uses = report.Uses })
         {
-            _reported = uses;
-            _mesh.Tell(new ReportNetworkUses(uses));
+            _reported = report;
+            _mesh.Tell(report);
         }
 
         // Reconnecting a running or restarting container would give it a second endpoint.
@@ -114,4 +173,6 @@ internal sealed class ReferencesActor : MatchingActor
         ];
         _repair.Tell(stale);
     }
+
+    private sealed record DataDue;
 }

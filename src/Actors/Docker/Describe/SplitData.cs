@@ -29,7 +29,7 @@ internal sealed class SplitData(ProblemReporter problems)
             || !labels.TryGetValue(ComposeNames.ServiceLabel, out string? service)
             || ComposeJob.IsJob(labels)
             || SwitchLabel.Read(labels, EngineNames.SeparateDataLabel) == true
-            || !processes.HasLocalDirectory(container.ProcessId, container.WritableMounts))
+            || processes.FindLocalDirectory(container.ProcessId, container.WritableMounts) is null)
         {
             return replicated;
         }
@@ -69,10 +69,23 @@ internal sealed class SplitData(ProblemReporter problems)
     private IEnumerable<Problem> Find(MeshView view) =>
         from marked in _marked
         group marked.Value by (marked.Key.Network, Service: DataCopies.ServiceOf(marked.Value)) into onNetwork
-        let copies = DataCopies.HostsOf(view.Networks[onNetwork.Key.Network], onNetwork)
+        let network = view.Networks[onNetwork.Key.Network]
+        let copies = DataCopies.HostsOf(network, onNetwork)
         where copies.Length > 1
         from host in copies
-        group host by onNetwork.Key.Service into hosts
-        let names = hosts.Distinct().Select(host => view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString())
-        select ContainerProblems.DataSplit.Raise(hosts.Key, (hosts.Key, Printable.List([.. names])));
+        group Describe(view, network, host, onNetwork.Key.Service) by onNetwork.Key.Service into hosts
+        select ContainerProblems.DataSplit.Raise(hosts.Key, (hosts.Key, Printable.List([.. hosts.Distinct()])));
+
+    private static string Describe(MeshView view, NetworkView network, NodeId host, string service)
+    {
+        string name = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
+        ComposeService? removed = network.Uses.GetValueOrDefault(host)?.Services
+            .FirstOrDefault(one => one.IsRemoved && one.Title == service);
+        return removed?.DataPath.Split('/') switch
+        {
+            null => name,
+            [.., "volumes", var volume, "_data"] => $"{name} (no container, but the volume {volume})",
+            _ => $"{name} (no container, but the directory {removed.DataPath})",
+        };
+    }
 }

@@ -1,0 +1,79 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Protocol.Networks;
+
+/// <summary>
+/// What a host remembers of its Compose services on one network, beyond what Docker lists. <c>compose down</c> and a
+/// prune remove a service's containers but not its data, and must not send its clients to other data (I20).
+/// </summary>
+/// <param name="network">Null if it has been removed, or is not known yet.</param>
+internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
+{
+    /// <summary>The services to publish after a report, with those whose containers are gone.</summary>
+    /// <param name="former">The services that this host has published.</param>
+    /// <param name="listed">The services that have containers on the network now.</param>
+    public IEnumerable<ComposeService> Next(
+        ValueArray<ComposeService> former, ValueArray<ComposeService> listed, ReportNetworkUses report)
+    {
+        ILookup<(string, string, string), ComposeService> known =
+            former.ToLookup(one => (one.Project, one.Name, one.Bridge));
+        Lazy<ulong> next = new(NextAge);
+        IEnumerable<ComposeService> present =
+            from service in listed
+            let last = known[(service.Project, service.Name, service.Bridge)].FirstOrDefault()
+            select service with
+            {
+                Since = last?.Since ?? next.Value,
+
+                // Docker tells these only while a container runs.
+                Aliases = service.Aliases ?? last?.Aliases,
+                DataPath = service.DataPath.Length > 0 ? service.DataPath : last?.DataPath ?? "",
+            };
+        HashSet<string> titles = [.. report.Services];
+        IEnumerable<ComposeService> removed =
+            from service in former
+            where !titles.Contains(service.Title)
+            let path = report.DeletedData.Contains(service.DataPath) ? "" : service.DataPath
+            select service with { IsRemoved = true, DataPath = path };
+        return Needed([.. present, .. removed]);
+    }
+
+    /// <summary>Leaves out the removed services whose clients cannot reach other data under their names.</summary>
+    public IEnumerable<ComposeService> Needed(ValueArray<ComposeService> own) =>
+        own.Where(service => !service.IsRemoved
+            || (network is { Closing: false } && (IsOneOfSeveralCopies(service) || IsNameContested(service, own))));
+
+    private ulong NextAge()
+    {
+        IEnumerable<NetworkUse> all = network?.Uses.Values ?? [];
+        return all.SelectMany(use => use.Services).Select(one => one.Since).DefaultIfEmpty().Max() + 1;
+    }
+
+    /// <summary>The only copy ends with its containers, so that a service can move to another host.</summary>
+    private bool IsOneOfSeveralCopies(ComposeService service) =>
+        service.IsCopy && OthersOn(network!).Any(other => other.IsCopy && other.Title == service.Title);
+
+    /// <summary>
+    /// The rest of its project would reach another project's service of that name. One on this host does not count,
+    /// because a bridge leads there too.
+    /// </summary>
+    private bool IsNameContested(ComposeService service, ValueArray<ComposeService> own)
+    {
+        bool hasMoved = OthersOn(network!).Any(other => !other.IsRemoved && other.Title == service.Title);
+        bool hasClients = own.Concat(OthersOn(network!)).Any(IsOfProject);
+        IEnumerable<string> rivals =
+            from shared in context.Table.Networks
+            where shared.Uses.Values.Any(use => use.Services.Any(IsOfProject))
+            from other in OthersOn(shared)
+            where other.Project != service.Project
+            from name in other.Names
+            select name;
+        return hasClients && !hasMoved && rivals.Intersect(service.Names, NameComparer.Instance).Any();
+
+        bool IsOfProject(ComposeService one) => !one.IsRemoved && one.Project == service.Project;
+    }
+
+    /// <summary>The other hosts' services, without those on their bridges.</summary>
+    private IEnumerable<ComposeService> OthersOn(NetworkView shared) =>
+        shared.Uses.Remove(context.Self).Values.SelectMany(use => use.Services).Where(one => one.Bridge.Length == 0);
+}

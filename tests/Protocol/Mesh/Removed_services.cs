@@ -1,0 +1,165 @@
+using MeshNet.Protocol.Dns;
+
+namespace MeshNet.Protocol.Tests.Mesh;
+
+/// <summary>Removing a service's containers does not send its clients to other data (I20).</summary>
+public sealed class Removed_services
+{
+    private static readonly ComposeService s_db = new("shop", "db", "") { DataPath = "/srv/db" };
+    private static readonly ComposeService s_app = new("shop", "app", "");
+    private static readonly ComposeService s_wiki = new("wiki", "db", "");
+
+    private readonly StateMachineCluster _cluster = new(3);
+    private readonly NetworkId _demo;
+
+    public Removed_services()
+    {
+        _demo = _cluster.MakeNetwork(0, "demo");
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+    }
+
+    private NetworkView Demo => _cluster.Machine(2).View.Networks[_demo];
+
+    [Theory]
+    [InlineData("0 down, 0 up")]
+    [InlineData("1 down, 1 up")]
+    [InlineData("0 down, 1 down, 1 up, 0 up")]
+    [InlineData("1 down, 0 down, 1 up, 0 up")]
+    public void A_host_without_a_copy_keeps_its_copy_through_down_and_up(string steps)
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+
+        foreach (string step in steps.Split(", "))
+        {
+            Report(step[0] - '0', step.EndsWith("up", StringComparison.Ordinal) ? [s_db] : []);
+
+            Assert.Equal(0, CopyFor(client: 2, running: 0));
+            Assert.True(!Demo.Users.Contains(Id(1)) || CopyFor(client: 2, running: 1) == 0, step);
+        }
+    }
+
+    [Fact]
+    public void A_pruned_copy_keeps_its_own_hosts_clients_until_its_data_is_deleted()
+    {
+        Report(0, s_db);
+        Report(1, s_app, s_db);
+
+        Report(1, s_app);
+        Assert.Equal(1, CopyFor(client: 1, running: 0));
+
+        Send(1, ReportOf(s_app) with { DeletedData = [s_db.DataPath] });
+        Assert.Equal(0, CopyFor(client: 1, running: 0));
+    }
+
+    [Fact]
+    public void A_newer_copy_that_is_taken_down_ends_the_split()
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+
+        Report(1);
+
+        Assert.Equal([Id(0)], DataCopies.HostsOf(Demo, [Running(0)]));
+    }
+
+    [Fact]
+    public void The_only_copy_can_move()
+    {
+        Report(0, s_app, s_db);
+
+        Report(0, s_app);
+        Report(1, s_db);
+
+        Assert.Equal(1, CopyFor(client: 0, running: 1));
+    }
+
+    [Fact]
+    public void A_copy_that_has_gone_to_another_network_is_none_here()
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+
+        Send(0, ReportOf() with { Services = [s_db.Title] });
+
+        Assert.Equal(1, CopyFor(client: 2, running: 1));
+    }
+
+    [Fact]
+    public void Removed_copies_do_not_keep_a_network_and_end_with_it()
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+        Report(0);
+        Report(1);
+        Assert.Equal(2, Demo.Uses.Count);
+
+        _cluster.Ask<Acknowledged>(2, new CloseNetwork("demo"));
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Empty(_cluster.Machine(2).View.Networks.GetValueOrDefault(_demo)?.Uses.Keys ?? []);
+    }
+
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(0, "shop_default")]
+    [InlineData(2, "")]
+    public void A_project_keeps_a_name_that_another_has_until_it_is_down(int appHost, string bridge)
+    {
+        ComposeService db = new("shop", "db", bridge);
+        ComposeService[] beside = appHost == 0 ? [s_app] : [];
+        Report(1, s_wiki);
+        Report(appHost, s_app);
+        Report(0, [.. beside, db]);
+
+        Report(0, beside);
+        Assert.Contains(Demo.Uses[Id(0)].Services, one => one.Title == "shop/db");
+
+        Report(appHost);
+        Assert.DoesNotContain(Id(0), Demo.Uses.Keys);
+    }
+
+    [Fact]
+    public void A_name_that_only_this_host_has_twice_ends_with_its_container_as_on_a_bridge()
+    {
+        Report(0, s_app, s_db, s_wiki);
+
+        Report(0, s_app, s_wiki);
+
+        Assert.Equal(["shop/app", "wiki/db"], Demo.Uses[Id(0)].Services.Select(one => one.Title));
+    }
+
+    private NodeId Id(int host) => _cluster.Machine(host).View.Self;
+
+    /// <summary>The host whose copy a client may use while that of one host runs.</summary>
+    private int CopyFor(int client, int running)
+    {
+        NodeId host = DataCopies.HostFor(Id(client), Demo, [Running(running)], "db") ?? Id(running);
+        return Enumerable.Range(0, 3).Single(one => Id(one) == host);
+    }
+
+    private EndpointView Running(int host)
+    {
+        EndpointView endpoint = Dns.MeshViews.Endpoint(1, "shop-db-1", "10.0.0.2", aliases: ["db"]);
+        ContainerLabels labels = default(ContainerLabels).With(ContainerLabels.LocalData, s_db.Title);
+        return endpoint with { Owner = Id(host), Record = endpoint.Record with { Labels = labels } };
+    }
+
+    private ReportNetworkUses ReportOf(params ComposeService[] services)
+    {
+        ImmutableSortedDictionary<NetworkId, NetworkUse> none = ImmutableSortedDictionary<NetworkId, NetworkUse>.Empty;
+        NetworkUse use = NetworkUse.Of(services.Select(one => one.Title)).WithServices(services);
+        return new(services.Length == 0 ? none : none.Add(_demo, use))
+        {
+            Services = [.. services.Select(one => one.Title)],
+        };
+    }
+
+    private void Report(int host, params ComposeService[] services) => Send(host, ReportOf(services));
+
+    private void Send(int host, ReportNetworkUses report)
+    {
+        _cluster.Ask<Acknowledged>(host, report);
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+    }
+}
