@@ -8,8 +8,8 @@ namespace MeshNet.Actors.Plugin;
 /// Handles one NetworkDriver.DeleteNetwork. It first reports the local containers' network references, because Docker's
 /// events may lag, and waits briefly for other hosts to withdraw stale ones. dockerd only logs a plugin's refusal,
 /// removes the network anyway and reports success, so a refusal is also published as a notice. The reply waits until
-/// the next command can rely on the outcome: other hosts know of a removal, and a pruned network that the mesh keeps is
-/// back (docs/internals/design/networks.md).
+/// the next command can rely on the outcome: other hosts have followed a removal, and a pruned network that the mesh
+/// keeps is back (docs/internals/design/networks.md).
 /// </summary>
 internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller)
     : RequestActor(timeout)
@@ -73,7 +73,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         }
         else
         {
-            Ask<Acknowledged>(mesh, new AwaitPeers(), _ => then(), _ => then());
+            Ask<Acknowledged>(mesh, new AwaitPeers(_open), _ => then(), _ => then());
         }
     }
 

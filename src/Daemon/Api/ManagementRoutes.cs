@@ -196,6 +196,7 @@ public static class ManagementRoutes
             .Where(client => client.Endpoints.Any(own => own.Network.Id == network))
             .ToLookup(client => client.Endpoints.Count(own => !own.Network.Closing) > 1, client => client.Name);
         await control.AskAsync<Acknowledged>(new CloseNetwork(Name(context)), context.RequestAborted).ConfigureAwait(false);
+        await control.AskAsync<Acknowledged>(new AwaitPeers(network), context.RequestAborted).ConfigureAwait(false);
         return new(Name(context))
         {
             DetachedClients = [.. byHasOthers[true]],

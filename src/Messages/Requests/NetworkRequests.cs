@@ -108,7 +108,8 @@ public sealed record RetireNetwork(string EngineNetworkId) : IMeshRequest;
 /// Waits, for a bounded time, until this host and each live one have the other's records.
 /// Answer: <see cref="Acknowledged"/>.
 /// </summary>
-public sealed record AwaitPeers : IMeshRequest;
+/// <param name="Removed">If this network is closing, it also waits until their engines have removed it.</param>
+public sealed record AwaitPeers(NetworkId? Removed = null) : IMeshRequest;
 
 /// <summary>
 /// The engine has a network of another driver whose addresses come from us: from here on its subnet is one space in the whole mesh.

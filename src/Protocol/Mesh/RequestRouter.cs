@@ -169,7 +169,7 @@ internal sealed class RequestRouter(
             case BeginCreation creation: services.Mirrors.Races.Begin(request, creation); break;
             case WithdrawMirrors mirrors: services.Mirrors.Races.Withdraw(request, mirrors); break;
             case RetireNetwork network: services.Networks.Handles.Retire(request, network); break;
-            case AwaitPeers: Exchange(request); break;
+            case AwaitPeers peers: Exchange(request, peers); break;
             case AdoptNetwork network: services.Networks.Adopt(request, network); break;
             case AdoptIpamOnlyNetwork ipamOnlyNetwork: services.IpamOnlyNetworks.Host(request, ipamOnlyNetwork); break;
             case UnbindNetwork network: services.Networks.Unbind(request, network); break;
@@ -214,11 +214,19 @@ internal sealed class RequestRouter(
         }
     }
 
-    private void Exchange(long request) => context.Acknowledgements.Await(
-        context.Self,
-        context.Replicas.Own.Watermark,
-        context.Now,
-        () => context.Outbox.Reply(request, Acknowledged.Instance));
+    private void Exchange(long request, AwaitPeers asked)
+    {
+        TimeSpan deadline = context.Now + context.Settings.AcknowledgeTimeout;
+        context.Acknowledgements.Await(
+            context.Self,
+            context.Replicas.Own.Watermark,
+            context.Now,
+            () => context.Outbox.Reply(request, Acknowledged.Instance),
+            _ => context.Now >= deadline || asked.Removed is not { } network || !IsDraining(network));
+    }
+
+    private bool IsDraining(NetworkId network) => context.Table.Network(network) is { Closing: true }
+        && context.Acknowledgements.Peers.Append(context.Self).Except(context.Table.DrainedAt(network)).Any();
 
     /// <summary>For a record that describes this host, and that no service needs to check.</summary>
     private void Publish(long request, RecordKey key, byte[] record)

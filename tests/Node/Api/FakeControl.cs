@@ -283,7 +283,7 @@ internal sealed class FakeControl
             GetAddressSpace asked when AddressSpace is not null => AddressSpace(asked.NetworkName),
             GetAddressSpace => new AddressSpaceReport("demo", new(0x0A320000, 24), [new(new(0x0A320000, 24), new NodeId(1), "node1", 1, 2, 1)]),
             CreateNetwork => new NetworkBound(new NetworkId(7)),
-            CloseNetwork or WithdrawBridge => Acknowledged.Instance,
+            CloseNetwork or AwaitPeers or WithdrawBridge => Acknowledged.Instance,
             GetMeshView => new MeshView(
                 1,
                 new(1),

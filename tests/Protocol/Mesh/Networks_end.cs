@@ -37,6 +37,28 @@ public sealed class Networks_end
         Assert.Equal(RefusalCode.NotFound, cluster.Ask<Refused>(0, new GetAddressSpace("demo")).Code);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_removal_waits_for_the_other_engines_for_a_bounded_time(bool isFollowed)
+    {
+        StateMachineCluster cluster = new(2);
+        NetworkId id = cluster.MakeNetwork(0, "demo");
+        cluster.Ask<Acknowledged>(0, new UnbindNetwork("engine-0-demo"));
+
+        long request = cluster.Send(0, new AwaitPeers(id));
+        cluster.Pass(TimeSpan.FromSeconds(0.5));
+        Assert.Null(cluster.Answer(request));
+
+        if (isFollowed)
+        {
+            cluster.Ask<Acknowledged>(1, new UnbindNetwork("engine-1-demo"));
+        }
+
+        cluster.Pass(TimeSpan.FromSeconds(isFollowed ? 0.2 : 1));
+        Assert.IsType<Acknowledged>(cluster.Answer(request));
+    }
+
     /// <summary>dockerd hides a network that it removes from its lists before it tells the driver.</summary>
     [Fact]
     public void A_removal_counts_although_a_list_without_the_network_was_faster()
