@@ -33,6 +33,9 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>
     public ValueArray<ComposeService> Services { get; init; } = [];
 
+    /// <summary>The id that this restored host had. The copies of data that it lists are now this host's.</summary>
+    public NodeId? Replaces { get; init; }
+
     /// <summary>False if it only lists removed services, which do not keep a network alive.</summary>
     public bool HasContainers => !Containers.IsEmpty;
 
@@ -71,6 +74,11 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
             {
                 service.Write(writer);
             }
+
+            if (Replaces is { } former)
+            {
+                writer.Node(former);
+            }
         }
 
         return writer.ToArray();
@@ -93,6 +101,6 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
             services[index] = ComposeService.Read(ref reader);
         }
 
-        return use with { Services = [.. services] };
+        return use with { Services = [.. services], Replaces = reader.AtEnd ? null : reader.Node() };
     }
 }

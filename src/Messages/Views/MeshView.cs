@@ -119,9 +119,10 @@ public sealed record NetworkView(
         now.Networks.ChangedSince(former?.Networks).Any(id =>
             !HaveSameServices(former?.Networks.GetValueOrDefault(id), now.Networks.GetValueOrDefault(id)));
 
-    private static IEnumerable<(NodeId, bool, ComposeService)> ServicesOf(NetworkView? network) =>
-        network?.Uses.SelectMany(use => use.Value.Services, (use, one) => (use.Key, use.Value.HasContainers, one))
-        ?? [];
+    private static IEnumerable<(NodeId, bool, NodeId?, ComposeService)> ServicesOf(NetworkView? network) =>
+        from use in network?.Uses ?? ImmutableSortedDictionary<NodeId, NetworkUse>.Empty
+        from service in use.Value.Services
+        select (use.Key, use.Value.HasContainers, use.Value.Replaces, service);
 
     /// <summary>The changes to a network's endpoints between two views. Null means a view without the network.</summary>
     public static IReadOnlyList<ItemChange<EndpointId, EndpointView>> EndpointChanges(NetworkView? former, NetworkView? now) =>

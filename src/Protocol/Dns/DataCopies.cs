@@ -47,6 +47,12 @@ public static class DataCopies
             }
         }
 
+        IEnumerable<NodeId> alive = endpoints.Where(one => !one.IsOnDeadHost).Select(one => one.Owner);
+        foreach (NodeId former in network.Uses.Values.Select(use => use.Replaces).OfType<NodeId>().Except(alive))
+        {
+            ages.Remove(former);
+        }
+
         // A host without containers has no client of its own, so only the oldest copy has any.
         IEnumerable<NodeId> hosts = ages.OrderBy(host => host.Value).Select(host => host.Key);
         return [.. hosts.Where((host, rank) => rank == 0 || HasClients(host))];

@@ -87,7 +87,8 @@ public sealed class OwnUses(MeshContext context)
             : _withRemoved.Remove(network);
         if (use.HasContainers || !use.Services.IsEmpty)
         {
-            context.Journal.Put(RecordKey.NetworkUse(network), use.Encode());
+            NodeId? former = context.Former is { IsInPlace: true, IsClone: false } ? context.Former.Id : null;
+            context.Journal.Put(RecordKey.NetworkUse(network), (use with { Replaces = former }).Encode());
         }
         else
         {

@@ -9,6 +9,9 @@ namespace MeshNet.Protocol.Networks;
 /// <param name="network">Null if it has been removed, or is not known yet.</param>
 internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
 {
+    /// <summary>Leaves room for a restored host, which comes straight after its former id.</summary>
+    private const ulong AgeStep = 2;
+
     /// <summary>The services to publish after a report, with those whose containers are gone.</summary>
     /// <param name="former">The services that this host has published.</param>
     /// <param name="listed">The services that have containers on the network now.</param>
@@ -23,7 +26,7 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
             let last = known[(service.Project, service.Name, service.Bridge)].FirstOrDefault()
             select service with
             {
-                Since = last?.Since ?? next.Value,
+                Since = InheritedAge(service) ?? last?.Since ?? next.Value,
 
                 // Docker tells these only while a container runs.
                 Aliases = service.Aliases ?? last?.Aliases,
@@ -46,7 +49,14 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
     private ulong NextAge()
     {
         IEnumerable<NetworkUse> all = network?.Uses.Values ?? [];
-        return all.SelectMany(use => use.Services).Select(one => one.Since).DefaultIfEmpty().Max() + 1;
+        return all.SelectMany(use => use.Services).Select(one => one.Since).DefaultIfEmpty().Max() + AgeStep;
+    }
+
+    private ulong? InheritedAge(ComposeService service)
+    {
+        NetworkUse? use = context.Former is { IsClone: false } self ? network?.Uses.GetValueOrDefault(self.Id) : null;
+        ComposeService? old = use?.Services.FirstOrDefault(one => one.Bridge == "" && one.Title == service.Title);
+        return old?.Since + 1;
     }
 
     /// <summary>The only copy ends with its containers, so that a service can move to another host.</summary>
@@ -75,5 +85,5 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
 
     /// <summary>The other hosts' services, without those on their bridges.</summary>
     private IEnumerable<ComposeService> OthersOn(NetworkView shared) =>
-        shared.Uses.Remove(context.Self).Values.SelectMany(use => use.Services).Where(one => one.Bridge.Length == 0);
+        shared.Uses.Remove(context.Self).Values.SelectMany(use => use.Services).Where(one => one.Bridge == "");
 }

@@ -92,7 +92,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),
         new(
             RecordKind.NetworkUse,
-            new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"] }
+            new NetworkUse(["web", "db"], More: true) { VirtualIps = ["web"], Replaces = new NodeId(7) }
                 .WithServices(
                 [
                     new("shop", "db", "shop_default") { Aliases = ["sql"], Since = 2 },

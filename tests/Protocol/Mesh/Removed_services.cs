@@ -129,13 +129,31 @@ public sealed class Removed_services
         Assert.Equal(["shop/app", "wiki/db"], Demo.Uses[Id(0)].Services.Select(one => one.Title));
     }
 
-    private NodeId Id(int host) => _cluster.Machine(host).View.Self;
+    [Theory]
+    [InlineData(true, "2 1")]
+    [InlineData(false, "0 2 1")]
+    public void A_restored_host_has_the_age_of_its_former_id_and_replaces_it_if_that_cannot_run(
+        bool isInPlace, string hosts)
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+        MemoryStore disk = _cluster.Copy(2);
+        disk.Commit([new FormerSelf(Id(0), Id(2), IsClone: false, []) { IsInPlace = isInPlace }.ToRow()]);
+        _cluster.StartFrom(Id(2), disk);
+
+        Report(2, s_db);
+
+        IEnumerable<int> order = DataCopies.HostsOf(Demo, [Running(2)]).Select(id => _cluster.Nodes.IndexOf(id));
+        Assert.Equal(hosts, string.Join(' ', order));
+    }
+
+    private NodeId Id(int host) => _cluster.Nodes[host];
 
     /// <summary>The host whose copy a client may use while that of one host runs.</summary>
     private int CopyFor(int client, int running)
     {
         NodeId host = DataCopies.HostFor(Id(client), Demo, [Running(running)], "db") ?? Id(running);
-        return Enumerable.Range(0, 3).Single(one => Id(one) == host);
+        return _cluster.Nodes.IndexOf(host);
     }
 
     private EndpointView Running(int host)
