@@ -24,15 +24,13 @@ public static class DockerProblems
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: "
-            + "if an import is under way here, wait for it. "
-            + "To move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. If you have "
-            + "undone that here, undo it on the other hosts too. Otherwise remove the local network with "
-            + "'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
+            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. Otherwise "
+            + "remove the local network with 'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
         Remedy.Inspect("meshnet import --from bridge {word}"))
     {
         MessageHasAdvice = true,
         Help = "A local Docker network has the same name as a network of the mesh. Import the bridge, or "
-            + "remove one of the two. After an import's --undo, it ends when the other hosts have gone back too.",
+            + "remove one of the two.",
     };
 
     public static readonly ProblemType<(string network, string error)> NetworkRefused = new(

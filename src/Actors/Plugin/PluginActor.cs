@@ -19,6 +19,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private MeshView? _view;
     private bool _isEngineConnected;
     private AddressTurn? _lastTurn;
+    private string? _importing;
 
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
     private object? _meshState;
@@ -43,6 +44,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
+        Context.System.EventStream.Subscribe<Importing>(Self);
         Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
     }
 
@@ -102,6 +104,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             Stash.UnstashAll();
         });
         Receive<MeshView>(view => _view = view);
+        Receive<Importing>(importing => { _importing = importing.Network; });
         Receive<RunningContainers>(running => { _isEngineConnected = !running.IsStale; });
     }
 
@@ -190,7 +193,13 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private void Unbind(MeshActors mesh, UnbindNetwork unbind)
     {
         IActorRef caller = Sender;
-        Context.ActorOf(PropsFactory.Create(() => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, unbind, caller)));
+        bool isReplacement = _view is not null
+            && _view.Bindings.TryGetValue(unbind.EngineNetworkId, out NetworkId id)
+            && _view.Networks.TryGetValue(id, out NetworkView? network)
+            && network.Record.Name == _importing;
+        UnbindNetwork request = unbind with { IsReplacement = isReplacement };
+        Context.ActorOf(PropsFactory.Create(
+            () => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, request, caller)));
     }
 
     /// <summary>
@@ -225,3 +234,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
 
     private sealed record StartIsLate;
 }
+
+/// <summary>On the event stream: an import, or its undoing, is about to take a step.</summary>
+/// <param name="Network">The name of its network; null once it has ended.</param>
+public sealed record Importing(string? Network);

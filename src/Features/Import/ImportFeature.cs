@@ -5,11 +5,13 @@ public static class ImportFeature
 {
     public static readonly Feature Conversions = new(
         null,
-        new ProblemFeature("Import", [ImportProblems.Unfinished, ImportProblems.Failed, ImportProblems.Unreadable]))
+        new ProblemFeature(
+            "Import",
+            [ImportProblems.Unfinished, ImportProblems.Undone, ImportProblems.Failed, ImportProblems.Unreadable]))
     {
         Service = mesh => new Imports(mesh.Settings),
         Routes = control => new ImportRoutes(control),
         Prepare = (settings, log) => new Imports(settings).RepairDocker(log),
-        Run = (control, system, stop) => control.Service<Imports>().RunAsync(system, stop),
+        Run = (control, system, stop) => control.Service<Imports>().RunAsync(system, control.ViewAsync, stop),
     };
 }

@@ -11,6 +11,24 @@ public static class ImportProblems
         Help = "The daemon is restoring a bridge after an import or `--undo`, and Docker is down or refuses a step.",
     };
 
+    /// <summary>Until it shows, it only hides what the steps of an import pass through.</summary>
+    public static readonly ProblemType<string> Slow = new(
+        Unfinished,
+        "the containers of network {network} may be stopped or disconnected, because its import does not end",
+        Remedy.Inspect("meshnet status"))
+    {
+        Delay = TimeSpan.FromMinutes(30),
+    };
+
+    public static readonly ProblemType<string> Undone = new(
+        "import-undone",
+        Severity.Notice,
+        "network {network} is a bridge again on this host, and does not reach the mesh network that other hosts keep",
+        Remedy.None)
+    {
+        Help = "The notice ends when the last of them has gone back too, or when this host imports the bridge again.",
+    };
+
     public static readonly ProblemType<(string network, string reason)> Failed = new(
         "import-failed", Severity.Notice, "the import of network {network} has failed: {reason}", Remedy.None)
     {

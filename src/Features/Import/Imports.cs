@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Docker.DotNet;
 using MeshNet.Actors.Health;
+using MeshNet.Actors.Plugin;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Daemon.Control;
@@ -88,15 +89,20 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
         }
     }
 
-    public async Task RunAsync(ActorSystem system, CancellationToken stop)
+    public async Task RunAsync(ActorSystem system, Func<CancellationToken, Task<MeshView>> view, CancellationToken stop)
     {
         ProblemReporter problems = new(system);
+        ProblemReporter underWay = new(system);
+        UndoneImports undone = new(_store, view, system);
         CliException? failure = null;
         while (true)
         {
             ConversionRecord? unfinished = FindUnfinished(out Problem? unreadable);
             bool isStuck = unreadable is not null || (unfinished is not null && failure is not null);
             Report(system, problems, unreadable, isStuck, failure);
+            await undone.ReviewAsync(stop);
+            underWay.Clear();
+            system.EventStream.Publish(new Importing(Network: null));
             End(failure, isIdle: unfinished is null && unreadable is null);
             failure = null;
             if (isStuck)
@@ -109,12 +115,14 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
             {
                 Add(unfinished.Bridge.Name);
                 failure = await AttemptAsync(
-                    system, (host, say) => new Converter(host, _store, unfinished, say).RecoverAsync(stop));
+                    system, underWay, (host, say) => new Converter(host, _store, unfinished, say).RecoverAsync(stop));
             }
             else if (unreadable is null)
             {
-                ConversionRequest request = await _requests.Reader.ReadAsync(stop);
-                failure = await AttemptAsync(system, (host, say) => ConvertAsync(host, request, say, stop));
+                Task<ConversionRequest> next = _requests.Reader.ReadAsync(stop).AsTask();
+                await undone.FollowAsync(until: next, stop);
+                ConversionRequest request = await next;
+                failure = await AttemptAsync(system, underWay, (host, say) => ConvertAsync(host, request, say, stop));
             }
         }
     }
@@ -135,9 +143,11 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
     }
 
     /// <returns>Null on success.</returns>
-    private async Task<CliException?> AttemptAsync(ActorSystem system, Func<IConversionHost, Action<string>, Task> work)
+    private async Task<CliException?> AttemptAsync(
+        ActorSystem system, ProblemReporter underWay, Func<IConversionHost, Action<string>, Task> work)
     {
         string network = List()[^1].Network;
+        underWay.Report(ImportProblems.Slow.Raise(network, network));
         try
         {
             string socket = settings.DockerSocket;
@@ -146,6 +156,9 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
             await work(new DockerConversionHost(new(docker, TimeProvider.System), daemon), step =>
             {
                 system.Log.Info("import of {0}: {1}", network, step);
+
+                // At each step, because a recovery can begin before the plugin listens.
+                system.EventStream.Publish(new Importing(network));
                 lock (_gate)
                 {
                     _attempts[^1] = _attempts[^1] with { Steps = _attempts[^1].Steps.Add(step) };

@@ -133,6 +133,9 @@ public sealed record UnbindNetwork(string EngineNetworkId) : IMeshRequest
 {
     /// <summary>No creation follows a prune, so a network that the mesh keeps is mirrored again at once.</summary>
     public bool IsPrune { get; init; }
+
+    /// <summary>An import puts a bridge in its place on this host, so the mesh keeps the network.</summary>
+    public bool IsReplacement { get; init; }
 }
 
 /// <summary>Deletes a network of the mesh by name; refused, with their names, while it has endpoints. Answer: <see cref="Acknowledged"/>.</summary>

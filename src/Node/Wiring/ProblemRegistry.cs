@@ -86,13 +86,18 @@ public static class ProblemRegistry
         .. BootstrapProblems.Waiting.Select(reason => new ProblemCause(reason, [MeshProblems.NotInMesh])),
         // After a boot the containers are gone, which only Docker can confirm. Nor can a Docker that hangs create a network.
         new(DockerProblems.Unreachable, [DriverProblems.InterfaceMissing, DockerProblems.NetworkMissing]),
-        new(ImportProblems.Unfinished, [DockerProblems.NetworkNameTaken]) { IsPerSubject = true },
+        new(ImportProblems.Unfinished, BesideBridge) { IsPerSubject = true },
+        new(ImportProblems.Undone, BesideBridge) { IsPerSubject = true },
         new(DockerProblems.NetworkNameTaken, [ConflictProblems.HostSubnet]) { IsPerSubject = true },
         new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
         new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
     ];
 
     public static IEnumerable<ProblemType> Types => Features.SelectMany(feature => feature.Types);
+
+    /// <summary>What follows when a bridge has the name and the subnet of a mesh network.</summary>
+    private static ImmutableArray<ProblemType> BesideBridge =>
+        [DockerProblems.NetworkNameTaken, DockerProblems.NetworkMissing, ConflictProblems.HostSubnet];
 
     /// <summary>What follows when the replicated state refuses every request.</summary>
     private static ImmutableArray<ProblemType> RefusedByMesh =>

@@ -206,6 +206,14 @@ public sealed class NetworkService(
             return;
         }
 
+        if (asked.IsReplacement)
+        {
+            Uses.EndClaim(released);
+            Withhold(released, asked);
+            context.Outbox.Reply(request, Acknowledged.Instance);
+            return;
+        }
+
         NetworkView? network = context.Table.Network(released);
         if (asked.IsPrune && network is { Closing: false } && !KeepLabel.MayPrune(context.Self, network))
         {

@@ -118,7 +118,7 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
     {
         await Task.WhenAll(SetUp(Node1, 1), SetUp(Node2, 1));
         (string own, string other) = (Sites(1)[0], Sites(2)[0]);
-        _ = (await Apply(Node1)).Output;
+        await ApplyQuietly(Node1);
         await SecondHostIsTold();
         _ = (await Apply(Node2)).Output;
 
@@ -130,20 +130,22 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
         await Reboot(Node2);
         await Reaches(Node1, other);
 
-        Assert.Contains("stays for docker-node1", (await Apply(Node2, "--undo")).Output, StringComparison.Ordinal);
+        Assert.Contains("stays for docker-node1", await ApplyQuietly(Node2, "--undo"), StringComparison.Ordinal);
+        await Reboot(Node2);
         await Eventually.Becomes(
-            "no notice says that the network returns",
+            "only a notice tells of the mesh network",
             Node2.Status,
-            status => !status.Contains("network-removal-refused", StringComparison.Ordinal));
+            status => status.Contains("import-undone") && !status.Contains("problem:"));
         await Reaches(Node2, other);
         await Eventually.Prints(
             "the first host is told",
             () => Node1.MeshNet([.. s_apply[..^1], "--undo"]),
             text => !text.Contains("stays"));
-        _ = (await Apply(Node1, "--undo")).Output;
+        await ApplyQuietly(Node1, "--undo");
         await Reaches(Node1, own);
         await Eventually.Becomes(
             "the mesh network is gone", () => Node2.AskMesh("networks"), rows => !rows.Contains("proxy"));
+        await Eventually.Becomes("the notice has ended", Node2.Status, status => !status.Contains("proxy"));
     });
 
     [LongTheory]
@@ -297,6 +299,21 @@ public sealed class BridgeImportTests(DockerLab lab) : LabTest(lab)
 
     private static Task<CommandResult> Apply(LabHost host, params string[] flags) =>
         host.Exec(LabTimeout.With(TimeSpan.FromMinutes(3)), ["meshnet", .. s_apply, .. flags]);
+
+    /// <summary>Meanwhile, neither status nor the log may have anything against the network.</summary>
+    private static async Task<string> ApplyQuietly(LabHost host, params string[] flags)
+    {
+        int logged = host.Log.Length;
+        Task<CommandResult> applying = Apply(host, flags);
+        for (bool hasEnded = false; !hasEnded;)
+        {
+            hasEnded = applying.IsCompleted;
+            Assert.DoesNotMatch("problem:.*proxy", await host.Status());
+        }
+
+        Assert.DoesNotMatch("WARN.*proxy", host.Log[logged..]);
+        return (await applying).Output;
+    }
 
     /// <summary>Compose 2.19 to 2.29 refers to the bridge by its id. Then this does what the refusal says.</summary>
     private static async Task<CommandResult> ConvertWithAnyCompose(LabHost host)

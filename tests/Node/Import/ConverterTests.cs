@@ -127,7 +127,7 @@ public sealed class ConverterTests : IDisposable
         await Apply(host, isUndo: true);
 
         Assert.Equal(before, host.State);
-        Assert.Empty(Store.ReadAll());
+        Assert.Empty(Store.ReadAll().RemoveAll(record => record.IsUndone));
     }
 
     [Theory]
@@ -164,7 +164,7 @@ public sealed class ConverterTests : IDisposable
             string outcome = $"the conversion was interrupted while {_progress[^1]}. The bridge is restored";
             Assert.Equal(isUndo ? null : outcome, (await Record.ExceptionAsync(() => Recover(host)))?.Message);
             Assert.Equal(Scene(scene).State, host.State);
-            Assert.Empty(Store.ReadAll());
+            Assert.Empty(Store.ReadAll().RemoveAll(record => record.IsUndone));
         }
     }
 
@@ -288,6 +288,7 @@ public sealed class ConverterTests : IDisposable
 
         Assert.Equal(hasLeft, host.Mesh.Networks.IsEmpty);
         Assert.Equal(!hasLeft, _progress.Contains("mesh network proxy stays for there"));
+        Assert.Equal(host.Mesh.Networks.Select(one => one.Network.Id), Store.ReadAll().Select(one => one.LeftNetwork));
     }
 
     /// <summary>The database has started last, and is not healthy straight after a start.</summary>

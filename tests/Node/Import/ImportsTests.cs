@@ -1,6 +1,7 @@
 using Akka.Actor;
 using MeshNet.Actors.Health;
 using MeshNet.Contracts;
+using MeshNet.Daemon.Health;
 using MeshNet.Docker.Import.Bridges;
 using MeshNet.Features.Import;
 using MeshNet.Hosting.Configuration;
@@ -32,13 +33,13 @@ public sealed class ImportsTests
             new SettingOverride("docker-socket", $"{state.Path}/docker.sock", "the test")).Settings);
         using ActorSystem system = ActorSystem.Create("imports");
         using CancellationTokenSource stop = new(TimeSpan.FromMinutes(1));
-        Task running = imports.RunAsync(system, stop.Token);
-        while (!ProblemBoard.Of(system).Reported.Any())
+        Task running = imports.RunAsync(system, _ => throw ControlException.NotInMesh(), stop.Token);
+        while (ProblemFilter.Shown(ProblemBoard.Of(system), []).IsEmpty)
         {
             await Task.Delay(10, stop.Token);
         }
 
-        Problem problem = Assert.Single(ProblemBoard.Of(system).Reported);
+        Problem problem = Assert.Single(ProblemFilter.Shown(ProblemBoard.Of(system), []));
         Assert.Equal(code, problem.Type.Code);
         Assert.Contains(words, problem.Message, StringComparison.Ordinal);
         Assert.Equal(RefusalCode.Busy, Assert.Throws<ControlException>(() => imports.Begin(new("other"))).Code);

@@ -113,7 +113,8 @@ public sealed class BridgePlanner(
         return new UndoPlanner(host, _mesh, findings).Plan(name, record);
     }
 
-    private ConversionRecord? RecordOf(string name) => records.FirstOrDefault(record => record.Bridge.Name == name);
+    private ConversionRecord? RecordOf(string name) =>
+        records.FirstOrDefault(record => record.Bridge.Name == name && !record.IsUndone);
 
     private LocalNetwork Find(string name)
     {

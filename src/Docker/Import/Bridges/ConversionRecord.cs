@@ -33,6 +33,12 @@ public sealed record ConversionRecord(LocalNetwork Bridge, ImmutableArray<HostCo
     /// <inheritdoc cref="HostSurvey.FragileStore"/>
     public string FragileStore { get; init => field = value ?? ""; } = "";
 
+    /// <summary>After an undo, the id of the mesh network that has stayed for other hosts; otherwise empty.</summary>
+    public string LeftNetwork { get; init => field = value ?? ""; } = "";
+
+    [JsonIgnore]
+    public bool IsUndone => LeftNetwork.Length > 0;
+
     [JsonIgnore]
     public bool IsUnfinished => Step.Length > 0;
 

@@ -171,8 +171,15 @@ public sealed class Converter(
                 + (found.Length > 0 ? $", and {differences}" : "");
         }
 
-        await LeaveMeshNetworkAsync(cancellation);
-        store.Delete(Name);
+        if (await LeaveMeshNetworkAsync(cancellation) is { } left && _record.Cause is null)
+        {
+            store.Write(_record with { Step = "", Containers = [], LeftNetwork = left });
+        }
+        else
+        {
+            store.Delete(Name);
+        }
+
         return found.Length > 0 ? $"The bridge is back, but {differences}" : null;
     }
 
@@ -184,7 +191,8 @@ public sealed class Converter(
     };
 
     /// <summary>Comes last, so that the containers are back on their bridge whatever the mesh does.</summary>
-    private async Task LeaveMeshNetworkAsync(CancellationToken cancellation)
+    /// <returns>The id of the mesh network if it stays for other hosts.</returns>
+    private async Task<string?> LeaveMeshNetworkAsync(CancellationToken cancellation)
     {
         MeshUsage mesh;
         try
@@ -193,12 +201,12 @@ public sealed class Converter(
         }
         catch (CliException refusal) when (refusal.Reason == "not-in-mesh")
         {
-            return;
+            return null;
         }
 
         if (mesh.Networks.FirstOrDefault(one => one.Network.Name == Name) is not { } network)
         {
-            return;
+            return null;
         }
 
         if (network.IsExposed)
@@ -210,23 +218,27 @@ public sealed class Converter(
         if (_record.HostsThatNeed(network, mesh) is [_, ..] hosts)
         {
             progress($"mesh network {Name} stays for {Printable.List(hosts)}");
+            return network.Network.Id;
         }
-        else if (_record.OwnsNetwork)
+
+        if (!_record.OwnsNetwork)
         {
-            Note($"removing mesh network {Name}");
-            await RemoveMeshNetworkAsync(cancellation);
+            return network.Network.Id;
         }
+
+        Note($"removing mesh network {Name}");
+        return await TryRemoveMeshNetworkAsync(cancellation) ? null : network.Network.Id;
     }
 
     /// <summary>The daemon refuses until it has noticed that the containers have left.</summary>
-    private async Task RemoveMeshNetworkAsync(CancellationToken cancellation)
+    private async Task<bool> TryRemoveMeshNetworkAsync(CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
                 await host.RemoveMeshNetworkAsync(Name, cancellation);
-                return;
+                return true;
             }
             catch (CliException refusal) when (refusal.Reason == "in-use" && attempt < RemovalAttemptsMax)
             {
@@ -235,7 +247,7 @@ public sealed class Converter(
             catch (CliException refusal) when (refusal.Reason == "in-use")
             {
                 progress($"mesh network {Name} stays: {refusal.Message}");
-                return;
+                return false;
             }
         }
     }

@@ -124,8 +124,7 @@ internal sealed class UndoPlanner(HostSurvey host, MeshUsage mesh, Findings find
             findings.Warn(
                 "network-stays",
                 $"the mesh network stays for the hosts that have joined it or use it: {Printable.List(hosts)}. The "
-                    + "bridge does not reach it, and status reports network-name-taken here while both are called "
-                    + name);
+                    + "bridge does not reach it");
         }
 
         DriverOptions options = DriverOptions.Of(shared.Network.Options);
