@@ -14,6 +14,16 @@ internal static class LostTerminal
         kill -{signal} -- -$! || true
         """)).Output;
 
+    /// <summary>For a command that prints nothing before its end: it gets a hang-up once a condition holds.</summary>
+    public static async Task Once(LabHost host, string command, string condition) => _ = (await host.Exec(
+        "bash", "-ec", $"""
+        set -m
+        {command} >&2 </dev/null &
+        until {condition}; do kill -0 $!; sleep 0.05; done
+        kill -HUP -- -$!
+        wait $! || test $? = 129
+        """)).Output;
+
     /// <summary>Waits until no process has that command line any more. A reset may try to leave for 30 s.</summary>
     public static Task AwaitEnd(LabHost host, string command) => Eventually.Becomes(
         $"'{command}' ends",

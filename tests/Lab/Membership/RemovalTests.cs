@@ -102,6 +102,26 @@ public sealed class RemovalTests : IAsyncLifetime
         await Eventually.Becomes("no lost endpoint", Node1.Status, text => !text.Contains("endpoint lost"), Soon);
     }
 
+    [LongFact]
+    public async Task A_rejoin_is_finished_after_its_terminal_has_hung_up()
+    {
+        const string Id = "meshnet status --json | jq -r .NodeId";
+        await Eventually.Prints("three voters", () => Node1.MeshNet("node", "ls"), text => text.Contains("3 voters"));
+        string former = (await Node3.Exec("sh", "-c", Id)).Output;
+        _ = (await _lab.Script("stop", ["3", LabHost.MeshNetDaemon])).Output;
+        _ = (await Node3.Exec("sh", "-c", $"echo {Guid.NewGuid():N} >/etc/machine-id")).Output;
+        _ = (await _lab.Script("start", ["3", LabHost.MeshNetDaemon])).Output;
+
+        // The frozen daemons keep the command from ending.
+        await Signal("STOP", Node1, Node2);
+        await LostTerminal.Once(Node3, "meshnet rejoin", $"{Id} | grep -qv -e {former} -e '^$'");
+        await Signal("CONT", Node1, Node2);
+        await Eventually.Becomes("node 3 is back", Node1.Status, text => text.Contains("3 alive of 4"), Booting);
+
+        static Task Signal(string signal, params LabHost[] hosts) => Task.WhenAll(hosts.Select(
+            async host => _ = (await host.Exec("sh", "-c", $"kill -{signal} $(cat /run/lab/meshnet.pid)")).Output));
+    }
+
     [LongTheory]
     [InlineData(false)]
     [InlineData(true)]
