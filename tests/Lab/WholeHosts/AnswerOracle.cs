@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 namespace MeshNet.Lab.Tests.WholeHosts;
 
 /// <summary>Compares the hosts with the <see cref="Model"/>: what exists, who answers, and what status says.</summary>
-/// <param name="lasting">The codes of the notices that earlier steps in this lab may have left.</param>
-internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<string?> lasting)
+/// <param name="lasting">The notices that earlier steps in this lab have caused.</param>
+internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<(int Host, string Code)> lasting)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
     private static readonly string s_who = Path.Combine(DockerLab.RepositoryRoot(), "artifacts", "who");
@@ -103,22 +103,22 @@ internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<stri
 
     private async Task<Finding[]> JudgeStatus(bool isBroken)
     {
-        List<(string Code, string Text)> problems = [];
-        List<(string Code, string Text)> notices = [];
+        List<Reported> problems = [];
+        List<Reported> notices = [];
         foreach (LabHost host in Topology.Members.Select(number => lab.Hosts[number - 1]))
         {
             string json = await host.AskMesh("status");
-            problems.AddRange(json.Length == 0 ? [("no answer", host.Name)] : Read("ProblemDetails"));
+            problems.AddRange(json.Length == 0 ? [new(host.Number, "no answer", "")] : Read("ProblemDetails"));
             notices.AddRange(json.Length == 0 ? [] : Read("NoticeDetails"));
 
-            IEnumerable<(string, string)> Read(string list) =>
+            IEnumerable<Reported> Read(string list) =>
                 from problem in JsonNode.Parse(json)![list]!.AsArray()
-                select ($"{problem["Code"]}", $"{host.Name}: {problem["Message"]}");
+                select new Reported(host.Number, $"{problem["Code"]}", $"{problem["Message"]}");
         }
 
-        // The problem outlasts a copy's stop, because the copy may come back.
-        bool isSplitReported = problems.RemoveAll(problem => problem.Code == "compose-data-split") > 0;
-        if (Projects.HasSplitData(world) && !isSplitReported)
+        // A stopped copy counts too, because it may come back.
+        bool hasSplitData = Projects.HasSplitData(world);
+        if (hasSplitData && problems.RemoveAll(problem => problem.Code == "compose-data-split") == 0)
         {
             return [new("status", "no host reports that a database has two copies", [])];
         }
@@ -128,12 +128,12 @@ internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<stri
             return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];
         }
 
-        notices.RemoveAll(notice => Model.Explains(world, notice.Code) || lasting.Contains(notice.Code));
+        notices.RemoveAll(notice => Model.Explains(world, notice) || lasting.Contains((notice.Host, notice.Code)));
         return
         [
             .. from problem in problems.Concat(notices)
                where world.Rival is null || !s_conflictCodes.Contains(problem.Code)
-               select new Finding($"status has {problem.Code}", problem.Text, problem.Text.Split(' ', ',', ':')),
+               select new Finding($"status has {problem.Code}", $"{problem}", problem.Words),
         ];
     }
 }

@@ -37,7 +37,7 @@ internal sealed record BridgeImport(Network Bridge, Interruption Interruption, i
         [
             new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply"), .. flows])
             {
-                Notice = Interruption == Interruption.KilledCommand ? null : "import-failed",
+                Notices = Interruption == Interruption.KilledCommand ? [] : [(Host, "import-failed")],
             },
             new("Import", world, [new(Host, $"{Command} --apply"), .. flows]),
             new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge, .. flows]),

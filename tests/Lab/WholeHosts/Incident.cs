@@ -20,8 +20,8 @@ internal sealed record Step(string Title, World After, Line[] Lines)
 {
     public bool IsUpgrade { get; init; }
 
-    /// <summary>The code of a notice that these commands may leave for an hour.</summary>
-    public string? Notice { get; init; }
+    /// <summary>The notices that these commands cause, and that may stay for an hour.</summary>
+    public (int Host, string Code)[] Notices { get; init; } = [];
 }
 
 /// <summary>A drawn event. Each kind uses the parameters that it needs.</summary>
@@ -38,7 +38,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
             [Step(world, Line.Lab($"stop {Host} meshnet KILL"), Line.Lab($"start {Host} meshnet"))],
         (IncidentKind.DockerRestart, _) => [RestartDocker(world)],
         (IncidentKind.FirewallReload, _) => [Step(world, new Line(Host, ReloadFirewall))],
-        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world) with { Notice = "network-removal-refused" }],
+        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world) with { Notices = [(Host, "network-removal-refused")] }],
         (IncidentKind.Restart, { } one) => [Start(world, one, "restart")],
         (IncidentKind.StopAndStart, { IsRunning: true } one) =>
         [
@@ -78,8 +78,14 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
         select new Line(host.Key, "sh -c 'for subnet in 172.29.0.0/16 172.31.224.0/20; do "
             + $"conntrack -D -p udp -s $subnet --dport {Topology.PeerPort} 2>&1 | grep deleted; done'");
 
+    /// <summary>A default route that moves costs a few frames: docs/concepts/bridge-differences.md.</summary>
     private Step Reconnect(World world, Container changed, string verb) =>
-        Step(world.With(changed), changed.Docker($"network {verb} {Network.Name} {changed.Name}"));
+        Step(world.With(changed), changed.Docker($"network {verb} {Network.Name} {changed.Name}")) with
+        {
+            Notices = changed.IsRunning && changed.Networks.Any(network => network.Shape == Shape.OneInterface)
+                ? [(changed.Host, "spoofed-frames-dropped")]
+                : [],
+        };
 
     /// <summary>A prune may have removed a network that nobody uses.</summary>
     private bool CanConnect(World world, Container one) => world.Networks.Except(one.Networks).Contains(Network)

@@ -36,19 +36,23 @@ internal static class Model
     ];
 
     /// <summary>Whether what was drawn calls for a notice: docs/reference/notices.md.</summary>
-    public static bool Explains(World world, string notice) => notice switch
+    public static bool Explains(World world, Reported notice)
     {
-        "egress-refused" or "egress-lookup-refused" => world.Containers.Any(one => one.Egress is not null),
-        "ingress-closed-on-public-hosts" or "ingress-ipv6-proxied" =>
-            world.Containers.Append(world.Rival).Any(one => one?.Ingress.Length > 0),
-
-        // docs/concepts/bridge-differences.md: the default route has moved to such a network.
-        "spoofed-frames-dropped" =>
-            world.Running.SelectMany(one => one.Networks).Any(network => network.Shape == Shape.OneInterface),
-
-        "ipv6-without-egress" => world.Networks.Any(network => network.HasIpv6),
-        _ => false,
-    };
+        Container[] all = [.. world.Containers.Append(world.Rival).OfType<Container>()];
+        Container[] named = [.. all.Where(one => notice.Words.Contains(one.Name))];
+        return notice.Code switch
+        {
+            // The probes ask for what each list forbids.
+            "egress-refused" => named.Any(one => one.Host == notice.Host && one.Egress is not null),
+            "egress-lookup-refused" => named.Any(one => one.Host == notice.Host && EgressModel.RestrictsLookups(one)),
+            "ingress-closed-on-public-hosts" =>
+                named.Any(one => Topology.IsAtHome(one.Host) && one.Ingress.Any(mapping => mapping.Hosts is null)),
+            "ingress-ipv6-proxied" => all.Any(one => one.Networks.Any(network => network.HasIpv6)
+                && one.Ingress.Any(mapping => mapping.OpensOn(notice.Host, one))),
+            "ipv6-without-egress" => world.Networks.Any(one => one.HasIpv6 && notice.Words.Contains(one.Name)),
+            _ => false,
+        };
+    }
 
     /// <summary>Published ports and ingress: docs/concepts/bridge-differences.md, docs/guides/ingress.md.</summary>
     private static IEnumerable<Probe> AtHost(World world, Client client, int host, Port port)
@@ -202,6 +206,14 @@ internal static class Model
         return server.Allowed.Length == 0 ? !network.IsClosed : server.Allowed.Any(rule => (rule.Port ?? port) == port
             && (rule.Sender is null || rule.Sender == client.Name || client.HasAlias(rule.Sender, network)));
     }
+}
+
+/// <summary>A problem or a notice in a host's status.</summary>
+internal sealed record Reported(int Host, string Code, string Message)
+{
+    public string[] Words => $"{this}".Split(' ', ',', ':');
+
+    public override string ToString() => $"{Topology.NameOf(Host)}: {Message}";
 }
 
 internal sealed record Owner(Container Container, Mapping Mapping)

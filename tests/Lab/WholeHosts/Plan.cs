@@ -17,14 +17,7 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
             .. Upgraded.SelectMany(host => SwitchProgram(host, "product/release/", "product/")),
         ];
         bool isUpgrade = Upgraded.Length > 0;
-        Step start = new(isUpgrade ? "StartAndUpgrade" : "Start", first, setUp)
-        {
-            IsUpgrade = isUpgrade,
-
-            // A busy machine can stall the daemon for a whole start.
-            Notice = Containers.Any(one => one.IsLabelled) ? "label-attached-late" : null,
-        };
-        List<Step> steps = [start];
+        List<Step> steps = [new(isUpgrade ? "StartAndUpgrade" : "Start", first, setUp) { IsUpgrade = isUpgrade }];
         foreach (Incident incident in Incidents)
         {
             steps.AddRange(incident.StepsIn(steps[^1].After));

@@ -10,7 +10,7 @@ public sealed class PlanRunner : IAsyncLifetime
         new(null, $"tests/Lab/WholeHosts/prepare {Release.Last.Commit}{(IsOnLastRelease ? " all" : "")}");
 
     private readonly DockerLab _lab = DockerLab.Another(Topology.Hosts.Length, Topology.LabOptions);
-    private readonly HashSet<string?> _notices = [];
+    private readonly HashSet<(int Host, string Code)> _notices = [];
     private bool _isClean;
 
     internal string[] SetUp =>
@@ -79,7 +79,7 @@ public sealed class PlanRunner : IAsyncLifetime
             }
         }
 
-        _notices.Add(step.Notice);
+        _notices.UnionWith(step.Notices);
         return await new AnswerOracle(_lab, step.After, _notices).Check(step.IsUpgrade);
     }
 

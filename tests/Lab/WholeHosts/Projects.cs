@@ -33,9 +33,9 @@ internal static class Projects
         return here.Length > 0 ? here : own.Length > 0 ? own : null;
     }
 
-    /// <summary>A project runs its database on several hosts, which status must report.</summary>
+    /// <summary>A project has its database on several hosts, which status must report.</summary>
     public static bool HasSplitData(World world) =>
-        Databases(world).Where(one => one.IsRunning).CountBy(one => one.Project!).Any(project => project.Value > 1);
+        Databases(world).CountBy(one => one.Project!).Any(project => project.Value > 1);
 
     private static IEnumerable<Container> Databases(World world) =>
         world.Containers.Where(one => one.Alias == Database);
