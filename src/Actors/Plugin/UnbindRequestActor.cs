@@ -30,7 +30,10 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     protected override void Begin()
     {
         ListAsync().PipeTo(NextReply);
-        Await<Listed>("the engine", listed => Ask<MeshView>(mesh, GetMeshView.Instance, view => Report(listed, view)), _ => Unbind());
+        Await<Listed>(
+            "the engine",
+            listed => Ask<MeshView>(mesh, GetMeshView.Instance, view => Report(listed, view)),
+            _ => CheckForPrune());
     }
 
     protected override void Fail(string reason)
@@ -62,7 +65,7 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         }
 
         // Of several hosts that remove the network at once, the last thus sees that none uses it.
-        Ask<Acknowledged>(mesh, report, _ => Exchange(() => WaitForOthers(WaitsMax)), _ => Unbind());
+        Ask<Acknowledged>(mesh, report, _ => Exchange(() => WaitForOthers(WaitsMax)), _ => CheckForPrune());
     }
 
     private void Exchange(Action then)
@@ -92,12 +95,21 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     {
         NetworkView? network = _open is { } id ? view.Networks.GetValueOrDefault(id) : null;
         bool isIdle = network is { Endpoints.IsEmpty: true } && !network.Users.Any();
-        if (network is null || (isIdle && KeepLabel.MayPrune(view.Self, network)))
+        bool isSameForPrune = network is null || (isIdle && KeepLabel.MayPrune(view.Self, network));
+
+        // dockerd hides the network before this call, so a listing may have dropped its binding.
+        if (isSameForPrune && view.Bindings.ContainsKey(unbind.EngineNetworkId))
         {
             Unbind();
-            return;
         }
+        else
+        {
+            CheckForPrune();
+        }
+    }
 
+    private void CheckForPrune()
+    {
         engine.IsPruningAsync(CancellationToken.None).PipeTo(NextReply);
         Await<bool>("the engine", Unbind, _ => Unbind());
     }

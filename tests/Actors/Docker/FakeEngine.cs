@@ -241,7 +241,9 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public Task<ImmutableArray<EngineContainer>> ListNewContainersAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Containers.Where(container => container.IsNewOrRemoved).ToImmutableArray());
 
-    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+    public bool IsPruning { get; set; }
+
+    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Task.FromResult(IsPruning);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) =>
         Answer($"remove {id[0]}", () => Networks.RemoveAll(network => network.Id == id));

@@ -149,6 +149,19 @@ public sealed class PluginActorTests : PluginTestKit
     }
 
     [Fact]
+    public void A_prune_is_recognised_after_a_listing_has_dropped_the_binding()
+    {
+        View = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
+        MakeInside();
+        Engine.IsPruning = true;
+
+        Ask(new UnbindNetwork(EngineDemo));
+
+        ExpectMsg(Acknowledged.Instance);
+        Assert.True(Assert.Single(Asked.OfType<UnbindNetwork>()).IsPrune);
+    }
+
+    [Fact]
     public void Leaving_is_answered_at_once_and_removes_only_the_link()
     {
         View = Mesh.Empty.With(Mesh.Network(Demo, "demo")).Bound(EngineDemo, Demo);

@@ -38,7 +38,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
             [Step(world, Line.Lab($"stop {Host} meshnet KILL"), Line.Lab($"start {Host} meshnet"))],
         (IncidentKind.DockerRestart, _) => [RestartDocker(world)],
         (IncidentKind.FirewallReload, _) => [Step(world, new Line(Host, ReloadFirewall))],
-        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world) with { Notices = [(Host, "network-removal-refused")] }],
+        (IncidentKind.BootAndPrune, _) => [BootAndPrune(world)],
         (IncidentKind.Restart, { } one) => [Start(world, one, "restart")],
         (IncidentKind.StopAndStart, { IsRunning: true } one) =>
         [
