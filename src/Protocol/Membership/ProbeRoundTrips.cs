@@ -11,7 +11,12 @@ internal sealed class ProbeRoundTrips(SwimContext context)
     private readonly List<(uint Sequence, NodeId Target, TimeSpan At)> _sent = [];
     private readonly SortedDictionary<NodeId, (TimeSpan Last, TimeSpan Before)> _samples = [];
 
-    public ImmutableSortedDictionary<NodeId, TimeSpan> All => _samples.ToImmutableSortedDictionary(member => member.Key, member => Estimate(member.Value));
+    /// <summary>The members that last answered only through another, so their samples are out of date.</summary>
+    private readonly HashSet<NodeId> _indirect = [];
+
+    public ImmutableSortedDictionary<NodeId, TimeSpan> All => _samples
+        .Where(member => !_indirect.Contains(member.Key))
+        .ToImmutableSortedDictionary(member => member.Key, member => Estimate(member.Value));
 
     /// <summary>Twice the round trip, which leaves room for jitter. A relayed path is not known to be short until it was measured.</summary>
     public TimeSpan TimeoutFor(Member target)
@@ -44,13 +49,20 @@ internal sealed class ProbeRoundTrips(SwimContext context)
 
         TimeSpan sample = context.Now - _sent[index].At;
         _sent.RemoveAt(index);
+        _indirect.Remove(from);
         if (sample <= RoundTripMax)
         {
             _samples[from] = (sample, _samples.TryGetValue(from, out (TimeSpan Last, TimeSpan) former) ? former.Last : sample);
         }
     }
 
-    public void Forget(NodeId member) => _samples.Remove(member);
+    public void AnsweredIndirectly(NodeId member) => _indirect.Add(member);
+
+    public void Forget(NodeId member)
+    {
+        _samples.Remove(member);
+        _indirect.Remove(member);
+    }
 
     /// <summary>The smaller of two, because the ack of a repeated probe looks slow.</summary>
     private static TimeSpan Estimate((TimeSpan Last, TimeSpan Before) samples) => samples.Last < samples.Before ? samples.Last : samples.Before;

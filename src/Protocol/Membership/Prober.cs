@@ -98,6 +98,10 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
         {
             _inFlight.Remove(sequence);
             context.Health.Improve();
+            if (from != probe.Target)
+            {
+                RoundTrips.AnsweredIndirectly(probe.Target);
+            }
         }
     }
 

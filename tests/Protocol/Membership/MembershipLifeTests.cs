@@ -193,6 +193,22 @@ public sealed class MembershipLifeTests
     }
 
     [Fact]
+    public void A_member_that_answers_only_through_others_has_no_round_trip()
+    {
+        SwimCluster cluster = SwimCluster.Formed(1, 3);
+        (SwimNode one, SwimNode other) = (cluster.Nodes[0], cluster.Nodes[1]);
+        Assert.True(cluster.RunUntil(HasRoundTrip, TimeSpan.FromSeconds(5)));
+
+        cluster.Cut = (from, to) => from == one && to == other;
+        Assert.True(cluster.RunUntil(() => !HasRoundTrip(), TimeSpan.FromSeconds(5)));
+
+        cluster.Cut = (_, _) => false;
+        Assert.True(cluster.RunUntil(HasRoundTrip, TimeSpan.FromSeconds(5)));
+
+        bool HasRoundTrip() => one.Swim.RoundTrips.Members.ContainsKey(other.Id);
+    }
+
+    [Fact]
     public void A_node_that_only_hears_and_a_node_that_only_speaks_are_not_buried_alive_by_helpers()
     {
         SwimCluster cluster = SwimCluster.Formed(9, 20);
