@@ -42,7 +42,7 @@ internal sealed class Sandbox(NameSandbox place)
     /// <summary>Those that its server has installed; null if its rules must be checked, because they were missed or could not be installed.</summary>
     public ImmutableArray<VirtualIp>? AppliedVirtualIps { get; set; } = [];
 
-    public bool AreRulesCurrent => AppliedVirtualIps is { } applied && applied.SequenceEqual(VirtualIps, HaveSameRule);
+    public bool AreRulesCurrent => AppliedVirtualIps is { } applied && applied.SequenceEqual(VirtualIps);
 
     /// <summary>Why the rules for virtual IPs are not in place; null while they are.</summary>
     public string? VirtualIpError { get; set; }
@@ -60,6 +60,4 @@ internal sealed class Sandbox(NameSandbox place)
     public SandboxStatus Status => new(Place.Path, [.. Endpoints.Values.Distinct().Order()], State, Failure ?? Server?.Error);
 
     public void LoseServer() => (State, Server, AppliedVirtualIps, VirtualIpError, UnverifiedRepair) = (SandboxState.Waiting, null, [], null, null);
-
-    private static bool HaveSameRule(VirtualIp one, VirtualIp other) => one.Address == other.Address && one.Containers.SequenceEqual(other.Containers);
 }

@@ -59,7 +59,7 @@ internal sealed class ClientKernel(ClientGateway gateway, NameServers servers, I
             if (new NftablesTable(ClientVirtualIps.Table, [], body, inside).Ensure() is { } edit)
             {
                 result.Edited(edit);
-                VirtualIpRules.DeleteStaleUdpFlows(inside, virtualIps);
+                VirtualIpRules.DeleteStaleFlows(inside, virtualIps);
             }
         }));
         return result;

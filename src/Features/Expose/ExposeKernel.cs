@@ -49,7 +49,8 @@ public sealed class ExposeKernel(OverlayHost host, NameServers servers, ushort v
         result.TryEdit(KernelObject.Rules, table.Name, () => addresses.IsEmpty ? table.Delete() : table.Ensure());
         if (result.Count > 0 && !addresses.IsEmpty)
         {
-            result.Try(KernelObject.Rules, "conntrack", () => VirtualIpRules.DeleteStaleUdpFlows(host.Namespace, addresses));
+            result.Try(KernelObject.Rules, "conntrack", () =>
+                VirtualIpRules.DeleteStaleFlows(host.Namespace, addresses));
         }
 
         return result;

@@ -4,6 +4,7 @@ using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Interop;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ports;
@@ -191,8 +192,22 @@ internal sealed class ProxyListener : IDisposable
         client.Dispose();
     }
 
-    /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
+    /// <summary>Does what <see cref="RefusalRetry"/> does for DNAT. The result is null if no target answers.</summary>
     private async Task<Socket?> ConnectAsync(Socket client)
+    {
+        bool mayRetry = _route.MayRetry;
+        Socket? server = await ConnectToAnyAsync(client).ConfigureAwait(false);
+        for (int retry = 0; server is null && mayRetry && retry < RefusalRetry.RetriesMax; retry++)
+        {
+            await Task.Delay(RefusalRetry.Interval).ConfigureAwait(false);
+            server = await ConnectToAnyAsync(client).ConfigureAwait(false);
+        }
+
+        return server;
+    }
+
+    /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
+    private async Task<Socket?> ConnectToAnyAsync(Socket client)
     {
         IPEndPoint source = (IPEndPoint)client.RemoteEndPoint!;
         ImmutableArray<IngressTarget> targets = FindTargets(source, ((IPEndPoint)client.LocalEndPoint!).Address);

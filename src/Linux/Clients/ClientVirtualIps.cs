@@ -9,6 +9,7 @@ public static class ClientVirtualIps
     public const string Table = "ip meshnet_client_vips";
 
     public static string Body(ImmutableArray<VirtualIp> addresses) => $$"""
+        {{VirtualIpRules.Retries(addresses)}}
         chain connections {
             type nat hook prerouting priority {{HookPriority.VirtualIp}}; policy accept;
             {{string.Join('\n', addresses.Select(VirtualIpRules.Rule))}}

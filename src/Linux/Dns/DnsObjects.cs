@@ -11,7 +11,7 @@ public static class DnsObjects
         Example, Example, [], ResolverFile.Fallbacks([Example.Address]), TimeSpan.FromSeconds(3), engineNames: []);
 
     private static string Balancing =>
-        VirtualIpRules.Rules([new(Ipv4.ToUnit(Example.Address), [Ipv4.ToUnit(Example.Address)])]);
+        VirtualIpRules.Rules([new(Ipv4.ToUnit(Example.Address), [Ipv4.ToUnit(Example.Address)]) { MayRetry = true }]);
 
     public static ImmutableArray<KernelDeclaration> Declare() =>
     [

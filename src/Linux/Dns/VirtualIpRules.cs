@@ -19,6 +19,7 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
     /// <summary>The nftables table's name, the same in every sandbox.</summary>
     public const string Table = "meshnet-services";
 
+    private const byte Tcp = 6;
     private const byte Udp = 17;
 
     private const string Balance = "balance";
@@ -123,7 +124,7 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
 
         _table.Replace(rules);
         KeepHalfClosedConnections();
-        DeleteStaleUdpFlows(sandbox, addresses);
+        DeleteStaleFlows(sandbox, addresses);
     }
 
     /// <summary>
@@ -145,19 +146,26 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
         PlanDiffer.Apply(netlink, new(), new() { Sysctls = [($"{TcpTimeouts}close_wait", established)] });
     }
 
-    /// <summary>Deletes conntrack entries of removed backends: a continuous UDP sender is one flow, and would stick to a stopped container.</summary>
-    public static void DeleteStaleUdpFlows(NetworkNamespace inside, ImmutableArray<VirtualIp> addresses)
+    /// <summary>
+    /// Deletes conntrack entries of removed backends. A continuous UDP sender is one flow, and so are the repetitions
+    /// of an unanswered SYN: both would stick to a stopped container.
+    /// </summary>
+    public static void DeleteStaleFlows(NetworkNamespace inside, ImmutableArray<VirtualIp> addresses)
     {
         Dictionary<IPAddress, HashSet<IPAddress>> containers = addresses.ToDictionary(
             address => Ipv4.ToAddress(address.Address), address => address.Containers.Select(Ipv4.ToAddress).ToHashSet());
         using ConntrackOperations connections = ConntrackOperations.Open(inside);
-        connections.Delete(connections.List((protocol, _) => protocol == Udp).Where(entry =>
-            containers.TryGetValue(entry.Destination, out HashSet<IPAddress>? present) && !present.Contains(entry.Responder)));
+        connections.Delete(
+            from entry in connections.List((protocol, _) => protocol is Udp or Tcp)
+            where entry.Protocol == Udp || !entry.IsAnswered
+            where containers.GetValueOrDefault(entry.Destination)?.Contains(entry.Responder) == false
+            select entry);
     }
 
     public static string Rules(ImmutableArray<VirtualIp> addresses) =>
         $$"""
         table ip {{Table}} {
+        {{Retries(addresses)}}
             chain {{Balance}} {
                 ip daddr {{s_canary.Address}} udp dport {{s_canary.Port}} drop
         {{string.Join('\n', addresses.Select(Rule))}}
@@ -173,6 +181,13 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
         }
 
         """;
+
+    /// <inheritdoc cref="RefusalRetry.Body"/>
+    public static string Retries(ImmutableArray<VirtualIp> addresses)
+    {
+        string listed = string.Join(", ", addresses.Where(one => one.MayRetry).Select(one => Ipv4.ToText(one.Address)));
+        return listed.Length == 0 ? "" : RefusalRetry.Body($"ct original ip daddr {{ {listed} }}");
+    }
 
     public static string Rule(VirtualIp address)
     {

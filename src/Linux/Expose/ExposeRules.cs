@@ -35,6 +35,7 @@ public static class ExposeRules
 
     /// <summary>Only for the host's own connections: there is no rule for forwarded ones, unlike in a container.</summary>
     public static string VirtualIpBody(ImmutableArray<VirtualIp> addresses) => $$"""
+        {{VirtualIpRules.Retries(addresses)}}
         chain connections {
             type nat hook output priority {{HookPriority.VirtualIp}}; policy accept;
         {{string.Join('\n', addresses.Select(VirtualIpRules.Rule))}}

@@ -11,6 +11,7 @@ public static class IngressObjects
     private static readonly IngressRoute s_port = new("tcp", 80, [new(Example.Address, 80, Members: 2, IsHere: false)])
     {
         Ipv6Targets = [new(TransitPlan.Ipv6Of(Example.Address), 80, Members: 1, IsHere: true)],
+        MayRetry = true,
         Entries = [new(Example.Address, IsOfEdge: false, [])],
         Containers = [new("", [new(1, "veth", Example.Address, MacAddress.Zero, Example.Address)], [])],
     };

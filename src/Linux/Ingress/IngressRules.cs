@@ -1,5 +1,6 @@
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Names;
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Ingress;
 
@@ -90,6 +91,7 @@ public static class IngressRules
         IEnumerable<IngressRoute> open = routes.Where(route => route.Exclusion is null);
         DeliveryRules delivery = new(routes, family);
         return $$"""
+            {{(routes.Any(route => route.MayRetry) ? RefusalRetry.Body($"ct label {IngressMark.RetryLabel}") : "")}}
             {{string.Concat(routes.SelectMany(Targets))}}
             chain ports {
             {{string.Concat(open.Select(RangeRules.SkipTaken))}}
@@ -151,7 +153,12 @@ public static class IngressRules
         from entry in route.Entries
         where entry.IsOfEdge == isOfEdge
         let sender = entry.Peer is { } peer ? $"ether saddr {TransitPlan.MacOf(peer)}" : ""
-        select $"{PortOf(route)} {sender} {(entry.Targets.IsEmpty ? "drop" : Choice(route, entry.Targets))}\n";
+        let label = entry is { IsOfEdge: true, Peer: not null } ? RetryLabel(route) : ""
+        select $"{PortOf(route)} {sender} {label} {(entry.Targets.IsEmpty ? "drop" : Choice(route, entry.Targets))}\n";
+
+    /// <summary>Only the first host holds a reset back, because conntrack must see it on all of them.</summary>
+    private static string RetryLabel(IngressRoute route) =>
+        route.MayRetry ? $"ct label set {IngressMark.RetryLabel}" : "";
 
     /// <summary>A container in the host's network must not bypass a closed port by another host's address.</summary>
     private static string ClosedHere(IngressRoute route, TransitAddresses family) =>
@@ -249,7 +256,7 @@ public static class IngressRules
     }
 
     private static string Port(IngressRoute route) =>
-        route.Targets.IsEmpty ? "" : $"{PortOf(route)} {Choice(route, route.Targets)}\n";
+        route.Targets.IsEmpty ? "" : $"{PortOf(route)} {RetryLabel(route)} {Choice(route, route.Targets)}\n";
 
     /// <summary>Picks a random target for each connection, weighting each host by its number of containers.</summary>
     private static string Choice(IngressRoute route, ImmutableArray<IngressTarget> targets)

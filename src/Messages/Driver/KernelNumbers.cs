@@ -37,6 +37,9 @@ public static class HookPriority
     /// <summary>Ingress packets are recognised as soon as conntrack knows them, and before any DNAT.</summary>
     public const string IngressLink = "-199";
 
+    /// <summary>A reset is held back as soon as conntrack has acted on it.</summary>
+    public const string Refusals = "-199";
+
     /// <summary>An egress list is applied once conntrack knows the direction, and before any DNAT.</summary>
     public const string EgressList = "-198";
 
@@ -192,6 +195,7 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     public static readonly FieldRange TransitZone = new(Zone, 0, 0);
 
     public static readonly FieldRange IngressLabel = new("ct label", IngressMark.Label);
+    public static readonly FieldRange IngressRetryLabel = new("ct label", IngressMark.RetryLabel);
 
     public static readonly FieldRange DnsZone = new(Zone, 0, 0) { Place = Container };
     public static readonly FieldRange ForwardedQuery = new(Mark, FirewallMark.ForwardedQuery) { Place = Container };
@@ -223,6 +227,9 @@ public static class IngressMark
 {
     /// <summary>The conntrack label of a connection to a container of this host.</summary>
     public const int Label = 105;
+
+    /// <summary>The label of a connection that enters the mesh here, for a service with several containers.</summary>
+    public const int RetryLabel = 106;
 
     /// <summary>No routed packet has this TTL, so only the neighbour on a link can have set it (RFC 5082).</summary>
     public const short Ttl = 255;

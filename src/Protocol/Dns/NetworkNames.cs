@@ -113,10 +113,11 @@ public sealed class NetworkNames
     public ImmutableArray<VirtualIp> VirtualIps => _auxiliary.IsEmpty ? [] :
     [
         .. from named in _view.NamedAddresses.DistinctBy(one => one.Address)
-           let containers = OfOneCopy(NameComparer.Fold(named.Name), project: null).Addresses
+           let name = NameComparer.Fold(named.Name)
+           let containers = OfOneCopy(name, project: null).Addresses
            where !containers.IsEmpty && IsVacant(named.Address)
            orderby named.Address
-           select new VirtualIp(named.Address, containers),
+           select new VirtualIp(named.Address, containers) { MayRetry = _index.Value[name].Endpoints.Length > 1 },
     ];
 
     /// <summary>The A answer for a name that <see cref="Find"/> finds.</summary>

@@ -32,6 +32,9 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     /// <summary>For the connections that other hosts and edges forward.</summary>
     public ValueArray<IngressEntry> Entries { get; init; } = [];
 
+    /// <summary>It is TCP, and the service has another container for a connection that one refuses.</summary>
+    public bool MayRetry { get; init; }
+
     public IEnumerable<IngressTarget> AllTargets => Targets.Union(Entries.SelectMany(entry => entry.Targets));
 
     public IEnumerable<IngressTarget> AllIpv6Targets =>
@@ -47,6 +50,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         return new(service.Protocol, service.Port, targets)
         {
             Further = service.Members[0].Port.Further,
+            MayRetry = service.Protocol == "tcp" && service.Members.Length > 1,
             Entries = service.Members.All(member => member is { IsEverywhere: true, ClosedOn.IsEmpty: true })
                 ? [new(Peer: null, IsOfEdge: false, targets)]
                 : [.. IngressEntry.AllOf(service, view, Among)],

@@ -58,6 +58,24 @@ public sealed class VirtualIpRulesTests : IDisposable
         Assert.Equal(2, second.Receive(new byte[9]));
     }
 
+    [PrivilegedTheory]
+    [InlineData("true")]
+    [InlineData("iptables -A INPUT -d 10.50.0.5 -p tcp --dport 8080 -j DROP")]
+    public async Task A_connection_to_a_container_that_has_closed_or_gone_reaches_the_next(string change)
+    {
+        VirtualIpRules rules = Rules(First);
+        Assert.True(rules.Apply([Address(First) with { MayRetry = true }]).Succeeded);
+        Assert.Equal("", _sandbox.Execute("sh", "-ec", change).Error);
+        using Socket second = Listen(Second);
+        using Socket client = _sandbox.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
+
+        Task connecting = client.ConnectAsync(Service, Port);
+        Assert.True(rules.Apply([Address(Second) with { MayRetry = true }]).Succeeded);
+
+        await connecting.WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.False(rules.AreAltered());
+    }
+
     [PrivilegedFact]
     public void A_half_closed_connection_is_tracked_as_long_as_an_open_one()
     {

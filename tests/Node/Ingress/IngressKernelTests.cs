@@ -46,6 +46,39 @@ public sealed class IngressKernelTests : IDisposable
         Assert.True(own.Poll(TimeSpan.FromSeconds(10), SelectMode.SelectRead));
     }
 
+    [PrivilegedTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_connection_that_a_container_refuses_reaches_the_next(bool isProxied)
+    {
+        IngressRoute next = Here(1) with { MayRetry = true };
+        IngressRoute closed = Here(0) with { MayRetry = true };
+        Assert.Empty(_kernel.Apply([closed with { Containers = [.. closed.Containers, .. next.Containers] }]).Faults);
+        using Socket server = Serve(_world.Containers[1].Inside, Any(8080));
+        TestNamespace side = isProxied ? _world.Host : _world.Outside;
+        using Socket client = side.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
+
+        Task connecting = client.ConnectAsync(isProxied ? IPAddress.Loopback : HostAddress, 80);
+        Assert.Empty(_kernel.Apply([next]).Faults);
+
+        await connecting.WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.True(server.Poll(TimeSpan.FromSeconds(20), SelectMode.SelectRead));
+    }
+
+    [PrivilegedFact]
+    public async Task A_port_that_no_container_has_open_is_refused_after_the_retries()
+    {
+        IngressRoute route = Here(0) with { MayRetry = true };
+        _kernel.Apply([route]);
+        using Socket client = _world.Outside.Namespace.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
+
+        SocketException refusal = await Assert.ThrowsAsync<SocketException>(
+            () => client.ConnectAsync(HostAddress, 80).WaitAsync(TimeSpan.FromSeconds(20)));
+
+        Assert.Equal(SocketError.ConnectionRefused, refusal.SocketErrorCode);
+        Assert.True(_kernel.Reconcile([route]).IsUnchanged);
+    }
+
     [PrivilegedFact]
     public void A_container_without_outbound_traffic_gets_no_ingress()
     {
