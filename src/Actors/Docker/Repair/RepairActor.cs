@@ -1,6 +1,7 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker.Repair;
 
@@ -14,8 +15,12 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     /// <summary>An inspection usually fails only because a start is slow.</summary>
     private const int QuietFailures = 5;
 
+    /// <summary>After a rejoin, when no container has an address to get back.</summary>
+    private const int StartsAtOnceMax = 8;
+
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
+    private readonly IDurableStore _store;
     private readonly BackOff _backOff;
     private readonly DroppedNetworks _dropped;
     private readonly FailedStarts _starts;
@@ -26,8 +31,11 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     /// <summary>The names of starting containers that are not in the table yet.</summary>
     private readonly SortedSet<string> _connecting = new(StringComparer.Ordinal);
 
-    /// <summary>Only the first is being started, so that the plugin can tell which one requests an address.</summary>
     private readonly Queue<EngineContainerDetails> _startable = [];
+    private int _starting;
+
+    /// <summary>Usually 1, so that the plugin can tell which container requests its former address.</summary>
+    private int _startingMax;
     private ContainerTable _containers = ContainerTable.Empty;
     private SortedSet<string> _inMesh = [];
 
@@ -42,6 +50,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     {
         _engine = engine;
         _processes = processes;
+        _store = store;
         _backOff = options.Again;
         _dropped = new(store, ReadConfig);
         _starts = new(store);
@@ -206,10 +215,12 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         {
             Save(_starts.Save);
             _startable.Enqueue(container);
-            if (_startable.Count == 1)
+            if (_starting == 0)
             {
-                StartFirst();
+                _startingMax = _store.Read(Buckets.FormerSelf).Any() ? StartsAtOnceMax : 1;
             }
+
+            StartNext();
         }
     }
 
@@ -261,27 +272,29 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         Continue();
     }
 
-    private void StartFirst()
+    private void StartNext()
     {
-        while (_startable.TryPeek(out EngineContainerDetails? first))
+        while (_starting < _startingMax && _startable.TryDequeue(out EngineContainerDetails? next))
         {
-            if (_starts.Has(first.Id))
+            if (!_starts.Has(next.Id))
             {
-                Await(
-                    _engine.StartContainerAsync(first.Id, CancellationToken.None),
-                    () => new Started(Error: null),
-                    failure => new Started(failure.Message));
-                return;
+                // A user has started it while it waited for its turn, and may have stopped it again.
+                EndStep(next.Id);
+                continue;
             }
 
-            // A user has started it while it waited for its turn, and may have stopped it again.
-            EndStep(_startable.Dequeue().Id);
+            _starting++;
+            Await(
+                _engine.StartContainerAsync(next.Id, CancellationToken.None),
+                () => new Started(next, Error: null),
+                failure => new Started(next, failure.Message));
         }
     }
 
     private void OnStarted(Started step)
     {
-        EngineContainerDetails container = _startable.Dequeue();
+        _starting--;
+        EngineContainerDetails container = step.Container;
         (string id, string name) = (container.Id, container.Name);
         if (step.Error is null)
         {
@@ -296,7 +309,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             Continue();
         }
 
-        StartFirst();
+        StartNext();
     }
 
     private void Fail(string id, Problem problem)
@@ -360,7 +373,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     private sealed record Restored(
         EngineContainerDetails Container, StaleReference[] Stale, bool IsReconnected, string? Error);
 
-    private sealed record Started(string? Error);
+    private sealed record Started(EngineContainerDetails Container, string? Error);
 }
 
 /// <summary>A stopped container's reference to a network that has been created again under another id (R14).</summary>
