@@ -139,8 +139,12 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
             .Select(missing =>
                 DriverProblems.InterfaceMissing.Raise(Name(missing.Key), (network: Subject, endpoint: Label(missing.Key), reason: missing.Value, container: Name(missing.Key))))
             .Concat(_unknownPorts.Select(port => DriverProblems.UnknownLink.Raise(port, (network: Subject, link: port))))
-            .Concat(_plan?.Withheld.Select(
+            .Concat(_plan?.Withheld.Where(withheld => !AwaitsRejoin(withheld.Key)).Select(
                 withheld => DriverProblems.EndpointWithheld.Raise(Name(withheld.Key), (network: Subject, endpoint: Label(withheld.Key), reason: withheld.Value))) ?? []);
+
+        bool AwaitsRejoin(EndpointId id) =>
+            _replicated?.Endpoints.GetValueOrDefault(id) is { } endpoint
+            && View!.RejoinedFrom(endpoint.Owner) is not null;
 
         string Name(EndpointId id) => _replicated?.Endpoints.GetValueOrDefault(id)?.Title ?? id.ToShortString();
 

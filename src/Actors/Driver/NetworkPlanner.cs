@@ -187,9 +187,10 @@ internal sealed class RemoteEndpoints
         if (!view.Nodes.TryGetValue(host, out NodeRecord? owner))
         {
             string id = host.ToShortString();
-            return new VxlanRoute.None(
-                $"its host {id} has not announced its address yet, or another host has taken it: "
-                + $"if {id} was reset or is gone for good, run 'meshnet node rm {id} --assert-off'");
+            return new VxlanRoute.None(view.RejoinedFrom(host) is { Name: var name }
+                ? $"it belongs to the former id of {name}: run 'meshnet rejoin' on that host"
+                : $"its host {id} has not announced its address yet, or another host has taken it: "
+                    + $"if {id} was reset or is gone for good, run 'meshnet node rm {id} --assert-off'");
         }
 
         IPAddress own = view.Nodes[view.Self].Vtep;

@@ -21,7 +21,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private AddressTurn? _lastTurn;
     private string? _importing;
 
-    /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null before the first.</summary>
+    /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null while calls wait.</summary>
     private object? _meshState;
 
     private PluginActor(IEngine engine, IContainerProcesses processes, PluginOptions options)
@@ -102,6 +102,13 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             _view = null;
             Become(Outside);
             Stash.UnstashAll();
+        });
+        Receive<MeshRestarting>(_ =>
+        {
+            _meshState = null;
+            _view = null;
+            Become(Waiting);
+            Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
         });
         Receive<MeshView>(view => _view = view);
         Receive<Importing>(importing => { _importing = importing.Network; });

@@ -42,6 +42,9 @@ internal sealed record SandboxWithoutGateway(JoinSandbox Join, string Address);
 /// <summary>To the plugin: this host is in a mesh, and these are the actors to ask.</summary>
 public sealed record MeshEntered(MeshActors Actors);
 
+/// <summary>To the plugin: Docker's calls wait for the next <see cref="MeshEntered"/>.</summary>
+public sealed record MeshRestarting;
+
 /// <summary>To the plugin: this host is in no mesh, not yet or not any more.</summary>
 public sealed record MeshAbsent
 {

@@ -194,7 +194,8 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
             StartNonce = opened.StartNonce,
             ArrivedAt = arrival.At,
         };
-        if (heartbeat.TableHash != 0 && session.Inbox(WireType.Probe) is { } membership)
+        bool isNews = heartbeat.TableHash != 0 || session.Addresses.HasOtherStart(opened.Sender, opened.StartNonce);
+        if (isNews && session.Inbox(WireType.Probe) is { } membership)
         {
             Deliver(membership, bytes, received);
         }

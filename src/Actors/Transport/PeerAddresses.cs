@@ -15,6 +15,9 @@ internal sealed class PeerAddresses(int defaultPort)
 
     public bool IsOutboundOnly(NodeId id) => TryGetMember(id, out Member member) && member.IsOutboundOnly;
 
+    public bool HasOtherStart(NodeId id, ulong nonce) =>
+        TryGetMember(id, out Member member) && member.StartNonce != nonce;
+
     public bool TryFind(NodeId id, out IPEndPoint address)
     {
         if (TryGetMember(id, out Member member) && !View!.Displaced.Contains(id))

@@ -20,15 +20,17 @@ internal sealed class HealthCheck(DaemonContext context)
     private readonly ProblemReporter _polled = new(context.System);
 
     /// <param name="answers">Null while this host is in no mesh.</param>
+    /// <param name="isRestarting">It has no answers only because of a rejoin.</param>
     /// <returns>The problems and notices to show.</returns>
-    public ImmutableArray<Problem> Run(ActorAnswers? answers)
+    public ImmutableArray<Problem> Run(ActorAnswers? answers, bool isRestarting)
     {
         Problem?[] daemon =
         [
             context.Reload.Problem, context.Reload.Notice, context.Port.Problem, context.DockerApi?.Problem, context.Failures?.Problem,
             DescriptorBudget.Current.Problem(DescriptorLimit.CountOpen()), Platform.Problem,
         ];
-        _polled.Report(daemon.Concat(answers is null ? [MeshProblems.NotInMesh.Raise("")] : InMesh(answers)).OfType<Problem>().Distinct());
+        Problem outside = (isRestarting ? MeshProblems.RejoinStarting : MeshProblems.NotInMesh).Raise("");
+        _polled.Report(daemon.Concat(answers is null ? [outside] : InMesh(answers)).OfType<Problem>().Distinct());
         ImmutableArray<Problem> shown = ProblemFilter.Shown(ProblemBoard.Of(context.System), context.Causes);
         return answers is { Epoch: { } epoch, Members: { } members }
             ? [.. shown.Select(problem => EpochProblems.MarkFormer(problem, epoch, members))]
@@ -42,6 +44,7 @@ internal sealed class HealthCheck(DaemonContext context)
             : DaemonProblems.Stuck.Raise("", (parts: Printable.List(answers.Missing), seconds: context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture))),
         .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
         .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
+        .. answers is { View: { } known, Members: { } hosts } ? MeshProblems.OfRejoined(known, hosts) : [],
         .. answers.View is { } view ? OfView(view) : [],
         .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
         .. answers.Key?.Exposures ?? [],

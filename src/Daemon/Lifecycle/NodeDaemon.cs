@@ -79,20 +79,28 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         Task<AdminStatus>? asked = _presence.Inside?.Admin?.StatusAsync(_context.Times.Status, cancellation);
         ActorAnswers? answers = null;
         StatusReport report;
-        if (_presence.Inside is { } mesh)
+        (RunningMesh? inside, bool isRestarting) = (_presence.Inside, _presence.IsRestarting);
+        if (inside is { } mesh)
         {
             answers = await ActorAnswers.GatherAsync(mesh.Parts, Features, _context.Times.Status, cancellation)
                 .ConfigureAwait(false);
+            if (_presence.Inside != mesh)
+            {
+                // Those actors were stopped, and are not stuck.
+                return await FiguresAsync(cancellation).ConfigureAwait(false);
+            }
+
             report = StatusReporter.Report(mesh, _presence.Life, Features, answers);
         }
         else
         {
             report = StatusReporter.ReportOutside(await _context.Adapters.Diagnostics.DescribeEngineAsync(cancellation).ConfigureAwait(false));
+            report = isRestarting ? report with { State = HostState.Joining } : report;
         }
 
         report = _services.OfType<IStatusSource>().Aggregate(report, (status, source) => source.AddTo(status));
         AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
-        ImmutableArray<Problem> shown = _health.Run(answers);
+        ImmutableArray<Problem> shown = _health.Run(answers, isRestarting);
         return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })
         {
             Problems = [.. shown.Where(problem => problem.Type.Severity != Severity.Notice)],

@@ -20,6 +20,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
 {
     private readonly ILoggingAdapter _log = context.System.Log;
     private volatile RunningMesh? _mesh;
+    private volatile bool _isRestarting;
 
     /// <summary>The state that the daemon persists across restarts.</summary>
     public NodeRows Rows { get; } = new(context.Store);
@@ -28,6 +29,9 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
 
     /// <summary>The mesh that this host is in, if it is in one.</summary>
     public RunningMesh? Inside => _mesh;
+
+    /// <summary>The actors are being replaced for a rejoin. The host is in a mesh, even without them.</summary>
+    public bool IsRestarting => _isRestarting;
 
     public MeshNetSettings Settings => context.Settings;
 
@@ -38,7 +42,9 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
     private DaemonTimes Times => context.Times;
 
     /// <exception cref="ControlException">This host is in no mesh.</exception>
-    public RunningMesh Mesh() => _mesh ?? throw ControlException.NotInMesh();
+    public RunningMesh Mesh() => _mesh ?? throw (_isRestarting
+        ? ControlException.Conflict("this host is rejoining its mesh: try again in a few seconds", RefusalCode.NotReady)
+        : ControlException.NotInMesh());
 
     /// <exception cref="ControlException">This host is in no mesh, or takes no part in mesh-wide commands.</exception>
     public AdminSystem Admin() => Mesh().Admin
@@ -108,9 +114,10 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
         }
     }
 
-    public async ValueTask StopAsync()
+    public async ValueTask StopAsync(bool isRestart)
     {
-        plugin.Tell(MeshAbsent.Instance);
+        _isRestarting = isRestart;
+        plugin.Tell(isRestart ? new MeshRestarting() : MeshAbsent.Instance);
         await DisposeAsync().ConfigureAwait(false);
         ProblemBoard.Of(context.System).ClearNotices();
     }

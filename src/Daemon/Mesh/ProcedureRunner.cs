@@ -73,8 +73,8 @@ internal sealed class ProcedureRunner(DaemonContext context, MeshPresence presen
                 return null;
             case HostStep.Start:
                 return await presence.StartAsync(cancellation).ConfigureAwait(false);
-            case HostStep.Shutdown:
-                await presence.StopAsync().ConfigureAwait(false);
+            case HostStep.Shutdown shutdown:
+                await presence.StopAsync(shutdown.IsRestart).ConfigureAwait(false);
                 return null;
             case HostStep.Commit commit:
                 context.Store.Commit([commit.Row]);

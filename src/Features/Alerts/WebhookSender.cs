@@ -83,7 +83,7 @@ public sealed class WebhookSender : IAsyncDisposable
             MembershipView members = await _control.MembersAsync(_stop.Token).ConfigureAwait(false);
             if (_webhook.Hosts.Sender(view, members) == view.Self)
             {
-                await PostChangesAsync(_webhook, view).ConfigureAwait(false);
+                await PostChangesAsync(_webhook, view, members).ConfigureAwait(false);
             }
             else
             {
@@ -105,7 +105,7 @@ public sealed class WebhookSender : IAsyncDisposable
         }
     }
 
-    private async Task PostChangesAsync(Webhook webhook, MeshView view)
+    private async Task PostChangesAsync(Webhook webhook, MeshView view, MembershipView members)
     {
         _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => posted.Version)!);
         StatusReport own = await _control.StatusAsync(_stop.Token).ConfigureAwait(false);
@@ -123,7 +123,7 @@ public sealed class WebhookSender : IAsyncDisposable
             }
         }
 
-        if (_log.Poll([.. alerts, .. FailedServices.In(view)], silent, Now) is not { } message)
+        if (_log.Poll([.. alerts, .. FailedServices.In(view, members)], silent, Now) is not { } message)
         {
             return;
         }

@@ -89,6 +89,9 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     /// <summary>Other members take another start of this id for alive, so another machine may be running.</summary>
     public bool HasRival { get; init; }
 
+    /// <summary>A later start of this id has declared itself a copy, so this machine is the original.</summary>
+    public bool HasCopyYielded { get; init; }
+
     /// <summary>Why this node must not allocate or donate any more (R9); null while it may.</summary>
     public string? Quarantine { get; init; }
 

@@ -70,8 +70,9 @@ public static class ProblemRegistry
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
         // Their remedy is to restart a container, which then gets no address and stays down.
         new(MeshProblems.Quarantined, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing, DnsProblems.Missing]),
-        // The former id's containers are at this host's own address.
-        new(MeshProblems.RejoinPending, [DriverProblems.EndpointWithheld]),
+        // The former id has the host's name.
+        new(MeshProblems.RejoinPending, [MemberProblems.Unreachable]) { IsPerSubject = true },
+        new(MeshProblems.PeerRejoinPending, [MemberProblems.Unreachable]) { IsPerSubject = true },
         // The rejoin frees the addresses and names for which these wait.
         new(MeshProblems.RejoinPending, [DockerProblems.CutOff, DriverProblems.UnknownLink]),
         new(MeshProblems.Removed, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing]),

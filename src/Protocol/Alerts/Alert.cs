@@ -3,7 +3,11 @@ namespace MeshNet.Protocol.Alerts;
 /// <summary>Something that is wrong, as one host sees it.</summary>
 /// <param name="Title">A problem's code and subject. The same on all hosts that see it.</param>
 /// <param name="Host">The name of the host that reports it; empty if it follows from the replica.</param>
-public sealed record Alert(string Title, string Host, string Text);
+public sealed record Alert(string Title, string Host, string Text)
+{
+    /// <summary>Another alert tells of its cause. It is not posted, but stays open if it was before.</summary>
+    public bool IsExplained { get; init; }
+}
 
 /// <summary>What a webhook has been told. It is replicated, so that another host can take over.</summary>
 /// <param name="Version">Of two lists, the one with the higher counts.</param>

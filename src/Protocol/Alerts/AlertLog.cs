@@ -49,7 +49,7 @@ public sealed class AlertLog
         }
 
         string[] ended = [.. Posted.Open.Where(title => HasEnded(_entries[title], now))];
-        string[] begun = FindBegun(OpenMax - Posted.Open.Length + ended.Length);
+        string[] begun = FindBegun(OpenMax - Posted.Open.Length + ended.Length, now);
         if (begun.Length + ended.Length == 0)
         {
             return null;
@@ -99,6 +99,7 @@ public sealed class AlertLog
     private void Follow(string title, Alert[] present, IReadOnlySet<string> silent, TimeSpan now)
     {
         bool isOpen = Posted.Open.Contains(title);
+        present = [.. present.Where(alert => isOpen || !alert.IsExplained)];
         if (!_entries.TryGetValue(title, out Entry? entry))
         {
             entry = new(now) { ToldAt = isOpen ? now : null };
@@ -125,9 +126,14 @@ public sealed class AlertLog
     }
 
     /// <summary>What began a poll later goes along, because one cause often gives several problems.</summary>
-    private string[] FindBegun(int room)
+    private string[] FindBegun(int room, TimeSpan now)
     {
-        string[] lasting = [.. _entries.Where(one => one.Value.Polls >= PollsToBegin - 1).Select(one => one.Key)];
+        string[] lasting =
+        [
+            .. from one in _entries
+               where one.Value.Polls >= (one.Value.SeenAt == now ? PollsToBegin - 1 : PollsToBegin)
+               select one.Key,
+        ];
         string[] fitting = [.. lasting.Except(Posted.Open).Take(room), .. lasting.Intersect(Posted.Open)];
         return fitting.Any(title => _entries[title].Polls >= PollsToBegin) ? fitting : [];
     }

@@ -12,27 +12,34 @@ public static class FailedServices
     public static IEnumerable<CrashedContainer> CrashesOn(MeshView view, NodeId host) =>
         view.AttributeOf(host, Attribute).Split('\n').Select(CrashedContainer.Parse).OfType<CrashedContainer>();
 
-    public static IEnumerable<Alert> In(MeshView view)
+    public static IEnumerable<Alert> In(MeshView view, MembershipView members)
     {
-        IEnumerable<(string Network, string Service, string Cause)> crashed =
+        IEnumerable<Failure> crashed =
             from host in view.Nodes
             from one in CrashesOn(view, host.Key)
-            select (one.Network, one.Service, $"{one.Name} on {host.Value.Name} has exited with code {one.ExitCode}");
-        IEnumerable<(string Network, string Service, string Cause)> failing =
+            let cause = $"{one.Name} on {host.Value.Name} has exited with code {one.ExitCode}"
+            select new Failure(one.Network, one.Service, cause, IsExplained: false);
+        IEnumerable<Failure> failing =
             from network in view.Networks.Values
             from one in network.Endpoints.Values
             where one.IsOnDeadHost || one.Record.Health == EndpointHealth.Unhealthy
             where IsServer(one.Record) && one.Record.Health != EndpointHealth.Stopping
-            let host = view.Nodes.GetValueOrDefault(one.Owner)?.Name ?? one.Owner.ToShortString()
-            let state = one.IsOnDeadHost ? $"is on {host}, which is unreachable" : $"on {host} is unhealthy"
-            select (network.Record.Name, WatchLabel.ServiceOf(one), $"{one.Name} {state}");
-        (string Network, string Service, string Cause)[] all = [.. crashed, .. failing];
+            let host = members.Members.GetValueOrDefault(one.Owner)?.Name ?? one.Owner.ToShortString()
+            let isRestored = IsRestored(one.Owner)
+            let state = isRestored ? $"is on {host}, which was restored or copied"
+                : one.IsOnDeadHost ? $"is on {host}, which is unreachable"
+                : $"on {host} is unhealthy"
+            select new Failure(network.Record.Name, WatchLabel.ServiceOf(one), $"{one.Name} {state}", isRestored);
+        Failure[] all = [.. crashed, .. failing];
         HashSet<(string, string)> working = all.Length == 0 ? [] : Working(view);
         return from one in all
                where !working.Contains((one.Network, NameComparer.Fold(one.Service)))
-               group one.Cause by $"service {one.Service} in network {one.Network}" into causes
-               let text = $"{causes.Key} has no healthy container: {Printable.List([.. causes])}"
-               select new Alert($"{causes.Key} has no healthy container", "", text);
+               group one by $"service {one.Service} in network {one.Network} has no healthy container" into same
+               let text = $"{same.Key}: {Printable.List([.. same.Select(one => one.Cause)])}"
+               select new Alert(same.Key, "", text) { IsExplained = same.All(one => one.IsExplained) };
+
+        bool IsRestored(NodeId host) => view.RejoinedFrom(host) is not null
+            || members.Members.GetValueOrDefault(host) is { IsQuarantined: true, Status: not MemberStatus.Dead };
     }
 
     /// <summary>The names, by network, that lead to a working container.</summary>
@@ -47,6 +54,8 @@ public static class FailedServices
 
     public static bool IsServer(EndpointRecord record) =>
         record is { Kind: EndpointKind.Container or EndpointKind.Replica, Name.Length: > 0 };
+
+    private sealed record Failure(string Network, string Service, string Cause, bool IsExplained);
 }
 
 /// <summary>A container that has exited with an error, without a signal from Docker.</summary>

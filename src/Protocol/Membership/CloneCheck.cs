@@ -103,6 +103,11 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
 
     public void Advance()
     {
+        if (State == IdentityState.Announced && self.Original is { } original)
+        {
+            Found(original);
+        }
+
         if (State == IdentityState.Checking && context.Now >= _until)
         {
             IdentityState known = _isOld ? IdentityState.OldCopy : IdentityState.Announced;

@@ -25,10 +25,9 @@ internal sealed class Heartbeats(SwimContext context)
         }
     }
 
-    /// <summary>Another start under the member's id says nothing about the start that the table has.</summary>
-    public void Hear(NodeId from, ulong startNonce)
+    public void Hear(NodeId from)
     {
-        if (_lateAt.ContainsKey(from) && context.Table.Find(from)?.StartNonce == startNonce)
+        if (_lateAt.ContainsKey(from))
         {
             Postpone(from);
         }

@@ -29,7 +29,7 @@ public static class MemberProblems
     private static readonly ProblemType<(string host, string address, string id)> s_formerIdentity = new(
         Unreachable,
         "{host} ({address}) is unreachable, and a live member has its name and address",
-        Remedy.Steps("if that machine was restored from a backup, follow its own status. If it was reset or "
+        Remedy.Steps("if that machine was restored from a backup, run 'meshnet rejoin' there. If it was reset or "
             + "reinstalled, run 'meshnet node rm {id} --assert-off'"))
     {
         Delay = Unreachable.Delay,
@@ -71,9 +71,9 @@ public static class MemberProblems
     {
         Member[] silent = view.Identity is IdentityState.Clone or IdentityState.OldCopy ? []
             : [.. view.Members.Values.Where(member => member.Status is MemberStatus.Suspect or MemberStatus.Dead)];
-        bool isCutOff = silent.Any(member => member.IsOutboundOnly)
+        bool isCutOff = silent.Any(MayBeAtAnotherSite)
             && !view.Members.Values.Any(member => member is { Status: MemberStatus.Alive, Reach.Inbound: Inbound.Open });
-        ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && member.IsOutboundOnly);
+        ILookup<bool, Member> byExcuse = silent.ToLookup(member => isCutOff && MayBeAtAnotherSite(member));
 
         // An open host that moves cannot tell a host behind NAT.
         bool mayHaveMoved = view.Members.GetValueOrDefault(view.Self) is { IsOutboundOnly: true } && view.IsCutOff;
@@ -84,7 +84,7 @@ public static class MemberProblems
         Problem Describe(Member member)
         {
             (string host, string address) = (member.Name, $"{member.Address}");
-            if (view.Members.Values.Any(other => other.HasTakenPlaceOf(member)))
+            if (IsReplaced(member))
             {
                 return s_formerIdentity.Raise(host, (host, address, id: member.Id.ToShortString()));
             }
@@ -92,6 +92,10 @@ public static class MemberProblems
             bool hasMoveAdvice = mayHaveMoved && !member.IsOutboundOnly;
             return (hasMoveAdvice ? s_unreachableOrMoved : Unreachable).Raise(host, (host, address));
         }
+
+        bool IsReplaced(Member member) => view.Members.Values.Any(other => other.HasTakenPlaceOf(member));
+
+        bool MayBeAtAnotherSite(Member member) => member.IsOutboundOnly && !IsReplaced(member);
 
         static string Names(IEnumerable<Member> members) => Printable.List([.. members.Select(member => member.Name).Order(StringComparer.Ordinal)]);
     }

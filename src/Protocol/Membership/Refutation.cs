@@ -12,6 +12,25 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
     /// <summary>The reported address of another machine with this id, until <see cref="IdentityChallenges"/> has probed it.</summary>
     public IPEndPoint? Double { get; set; }
 
+    /// <summary>The nonce of the start that wrote this node's store before this one; null if unknown.</summary>
+    public ulong? FormerNonce { get; set; }
+
+    /// <summary>Where that start runs, if it has outlived the beginning of this one, which makes this a copy.</summary>
+    public IPEndPoint? Original { get; private set; }
+
+    public void Hear(IdentityConflict proof)
+    {
+        ulong nonce = context.Identity.StartNonce;
+        if (proof.FirstNonce == nonce && IsOriginal(proof.SecondNonce))
+        {
+            YieldTo(proof.SecondAddress, context.Table.Self);
+        }
+        else if (proof.SecondNonce == nonce && IsOriginal(proof.FirstNonce))
+        {
+            YieldTo(proof.FirstAddress, context.Table.Self);
+        }
+    }
+
     public void Hear(MemberClaim claim)
     {
         Member self = context.Table.Self;
@@ -63,6 +82,19 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         SetRival(isAlive && !claimed.IsQuarantined);
     }
 
+    /// <summary>At its own open address a start is a reboot, and a live former start is a resumed snapshot.</summary>
+    private bool IsOriginal(ulong nonce) =>
+        nonce == FormerNonce && (context.Table.Annotations.HasMoved || context.Table.Self.IsOutboundOnly);
+
+    /// <summary>A clone gossips no more, so its last claim is sent at once.</summary>
+    private void YieldTo(IPEndPoint original, Member claimed)
+    {
+        Original = original;
+        Supersede(claimed, isQuarantined: true);
+        IEnumerable<Member> members = context.Sample(context.Table.Reachable, SmallMesh.MembersMax);
+        broadcaster.TellFew(new MemberClaim(context.Table.Self), members.Select(member => member.Id));
+    }
+
     private void SetRival(bool hasRival)
     {
         if (context.Table.Annotations.HasRival != hasRival)
@@ -81,6 +113,13 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         }
 
         Member self = context.Table.Self;
+        if (IsOriginal(claimed.StartNonce))
+        {
+            // The former start can have this epoch only if it has heard of this start.
+            YieldTo(claimed.Address, claimed);
+            return;
+        }
+
         if (claimed.IsQuarantined && claimed.Incarnation.Epoch == epoch && !self.IsQuarantined)
         {
             // Behind NAT, a copy can have this host's address, and has taken this start for its own former one.
@@ -92,6 +131,11 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         if (Double is not null && !context.Table.Annotations.HasMoved)
         {
             context.Table.Annotate(view => view with { HasMoved = true });
+        }
+
+        if (claimed.IsQuarantined && !context.Table.Annotations.HasCopyYielded)
+        {
+            context.Table.Annotate(view => view with { HasCopyYielded = true });
         }
 
         Quarantine(

@@ -74,6 +74,7 @@ public sealed class Swim
     public IReadOnlyList<SwimEffect> Start(TimeSpan now) => Run(now, () =>
     {
         _cloneCheck.Start(_former?.Address);
+        _self.FormerNonce = _former?.StartNonce;
         _published = View;
         _context.ViewChanged();
     });
@@ -238,8 +239,12 @@ public sealed class Swim
                 _relay.Answered(from, ack.Sequence);
                 _challenges.Answered(from, startNonce, source, ack.Sequence);
                 break;
+            case IHeartbeat when _context.Table.Find(from) is { } held && held.StartNonce != startNonce:
+                // Two machines with one id and one private address share one way back: that of the last heartbeat.
+                _context.Send(from, source, new MemberNews([.. _broadcaster.BuddyClaim(from, startNonce)]));
+                break;
             case IHeartbeat heartbeat:
-                _heartbeats.Hear(from, startNonce);
+                _heartbeats.Hear(from);
                 _sync.Compare(from, source, heartbeat.TableHash);
                 break;
             case ProbeNack nack:
@@ -266,6 +271,7 @@ public sealed class Swim
                 break;
             case IdentityConflict proof:
                 _challenges.Receive(proof);
+                _self.Hear(proof);
                 break;
             case RemovalNotice notice when notice.Removed == _context.Identity.Id:
                 _join.Removed(from);
@@ -321,11 +327,11 @@ public sealed class Swim
         }
     }
 
-    /// <summary>Stores our address, so that the next start can detect a move, and whether it is behind NAT. Earlier versions skip this row.</summary>
+    /// <summary>Stores our address, nonce and reach, by which the next start detects a move or a copy.</summary>
     private void RememberSelf()
     {
         RememberedPeer self = RememberedPeer.Of(_context.Table.Self);
-        if (_isAnnounced && !(self.Address.Equals(_former?.Address) && self.Inbound == _former.Inbound))
+        if (_isAnnounced && self != _former)
         {
             _context.Remember(_former = self);
         }

@@ -16,12 +16,13 @@ internal sealed class EchoGuard(MeshContext context)
     private bool _wasInPlace;
     private bool _hasMoved;
     private bool _hasRival;
+    private bool _hasCopyYielded;
 
     /// <summary>The quarantine is for an old copy or a clone, and not for a removal or a damaged store.</summary>
     public bool IsCopy { get; private set; }
 
-    /// <summary>The copy is at the only address that is known for its id, so the former host is not running.</summary>
-    public bool IsInPlace => _wasInPlace && !_hasMoved;
+    /// <summary>No other machine is this host: no other address is known for its id, or a copy has yielded.</summary>
+    public bool IsInPlace => (_wasInPlace && !_hasMoved) || _hasCopyYielded;
 
     /// <summary>No other machine is known to run under this copy's id.</summary>
     public bool MayRejoin =>
@@ -55,6 +56,7 @@ internal sealed class EchoGuard(MeshContext context)
         (IdentityState identity, string? quarantine) = (members.Identity, members.Quarantine);
         _hasMoved = members.HasMoved;
         _hasRival = members.HasRival;
+        _hasCopyYielded = members.HasCopyYielded;
         if (identity == IdentityState.Announced && Identity != identity)
         {
             // Peers can report what they hold only from now on.

@@ -27,12 +27,14 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
         null => null,
         _ when IsJoining => MeshProblems.RejoinUnanswered.Raise(""),
         { IsClone: true } => null,
-        { Endpoints: not null } when context.Epochs.IsRemoved(Former.Id) => MeshProblems.RejoinUnsettled.Raise(""),
-        { IsInPlace: true } => MeshProblems.RejoinPending.Raise("", Former.Id.ToShortString()),
-        _ => MeshProblems.RejoinElsewhere.Raise("", Former.Id.ToShortString()),
+        { Endpoints: not null } when context.Epochs.IsRemoved(Former.Id) => MeshProblems.RejoinUnsettled.Raise(Name),
+        { IsInPlace: true } => MeshProblems.RejoinPending.Raise(Name, (host: Name, id: Former.Id.ToShortString())),
+        _ => MeshProblems.RejoinElsewhere.Raise(Name, (host: Name, id: Former.Id.ToShortString())),
     };
 
     private FormerSelf? Former => context.Former;
+
+    private string Name => context.Table.NameOf(context.Self);
 
     /// <summary>Notes what the former identity has, because its removal hides that.</summary>
     public void BeforeRemoval(RemoveNodes removal)
@@ -73,6 +75,9 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
             return;
         }
 
+        bool isPending = !former.IsClone && !context.Epochs.IsRemoved(former.Id);
+        Announce(RejoinedHosts.InPlace, isPending && former.IsInPlace ? $"{former.Id}" : "");
+        Announce(RejoinedHosts.Elsewhere, isPending && !former.IsInPlace ? $"{former.Id}" : "");
         if (former.Endpoints is not null || (former.IsInPlace && context.Table.Dead.Contains(former.Id)))
         {
             context.Edges.TakeOver(former.Id);
@@ -92,6 +97,15 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
             Array.ForEach([.. former.Bridges], Export);
             context.Former = null;
             context.Outbox.Write(FormerSelf.Deletion.Bucket, FormerSelf.Deletion.Key, null);
+        }
+    }
+
+    private void Announce(string attribute, string value)
+    {
+        AttributesRecord own = context.Table.Attributes.GetValueOrDefault(context.Self, AttributesRecord.None);
+        if (own.Values.GetValueOrDefault(attribute, "") != value)
+        {
+            context.Describe(attribute, value);
         }
     }
 

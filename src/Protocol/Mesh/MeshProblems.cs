@@ -17,23 +17,41 @@ public static class MeshProblems
             + "and how to rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType<string> RejoinPending = new(
+    public static readonly ProblemType<(string host, string id)> RejoinPending = new(
         "rejoin-pending",
         Severity.Critical,
-        "this host was restored, and has joined under a new id. Its former id {id} still holds its fixed addresses, "
-            + "clients and exposed networks. If no other machine runs as that host, run 'meshnet rejoin'",
+        "{host} was restored or copied, and has joined under a new id. Its former id {id} still holds its fixed "
+            + "addresses, clients and exposed networks. If no other machine runs as that id, run 'meshnet rejoin' on "
+            + "{host}",
         Remedy.Fix("meshnet rejoin"))
     {
         MessageHasAdvice = true,
-        Help = "Only a person can tell that the former host is off. If this machine is a copy and the original stays, "
-            + "run `meshnet rejoin --clone`. See /usr/share/doc/meshnet/docs/operations/recover.md.",
+        Help = "Only a person can tell that the former host is off. If that machine is a copy and the original stays, "
+            + "run `meshnet rejoin --clone` there. The other hosts show this problem as a warning. See "
+            + "/usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType<string> RejoinElsewhere = new(
+    public static readonly ProblemType<(string host, string id)> RejoinElsewhere = new(
         RejoinPending,
-        "this host was restored at another address or is a clone, and has joined under a new id. Its former id {id} "
+        "{host} was restored at another address or is a clone, and has joined under a new id. Its former id {id} "
             + "keeps its containers' names, fixed addresses, clients, exposed networks and edges",
-        Remedy.Steps("if that host is off for good, run 'meshnet rejoin'. If it stays, run 'meshnet rejoin --clone'"));
+        Remedy.Steps("if the former host is off for good, run 'meshnet rejoin' on the new one. If it stays, run "
+            + "'meshnet rejoin --clone' there"));
+
+    /// <summary>As the other hosts show it, where the command would be wrong.</summary>
+    public static readonly ProblemType<(string host, string id)> PeerRejoinPending = RejoinPending with
+    {
+        Severity = Severity.Warning,
+        Remedy = Remedy.Inspect("meshnet node ls"),
+    };
+
+    private static readonly ProblemType<(string host, string id)> s_peerRejoinElsewhere =
+        RejoinElsewhere with { Severity = Severity.Warning };
+
+    public static readonly ProblemType<NoValues> RejoinStarting = new(
+        RejoinPending,
+        "this host was restored or copied, and is taking a new id",
+        Remedy.Steps("wait a few seconds. If this stays, read 'journalctl -u meshnet'"));
 
     public static readonly ProblemType<NoValues> RejoinUnanswered = new(
         RejoinPending,
@@ -99,4 +117,15 @@ public static class MeshProblems
         MessageHasAdvice = true,
         Help = "The host fetches the row's content again from the other hosts and from Docker.",
     };
+
+    /// <summary>One problem for each other live host that waits for <c>meshnet rejoin</c>.</summary>
+    public static IEnumerable<Problem> OfRejoined(MeshView view, MembershipView members) =>
+        from host in members.Members.Values
+        where host.Id != view.Self && host.Status is MemberStatus.Alive or MemberStatus.Suspect
+        let isInPlace = view.AttributeOf(host.Id, RejoinedHosts.InPlace).Length > 0
+        where isInPlace || view.AttributeOf(host.Id, RejoinedHosts.Elsewhere).Length > 0
+        from former in members.Members.Values
+        where former.Status != MemberStatus.Left && view.Attributes[host.Id].NamesFormer(former.Id)
+        let type = isInPlace ? PeerRejoinPending : s_peerRejoinElsewhere
+        select type.Raise(host.Name, (host: host.Name, id: former.Id.ToShortString()));
 }

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Endpoints;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>Describes conflicts from concurrent claims on two hosts: the loser and the remedy (R16).</summary>
@@ -16,7 +18,8 @@ public static class Conflicts
                     network.Record.Name, (network: network.Record.Name, subnets: $"{network.Record.Subnets}", host: table.NameOf(network.Creator))));
             }
 
-            foreach (EndpointView endpoint in table.Endpoints(network.Id).NameLosers.Values)
+            EndpointTable endpoints = table.Endpoints(network.Id);
+            foreach (EndpointView endpoint in endpoints.NameLosers.Values.Where(one => !AwaitsRejoin(endpoints, one)))
             {
                 EndpointRecord record = endpoint.Record;
                 problems.Add(ConflictProblems.ContainerName.Raise(
@@ -45,6 +48,14 @@ public static class Conflicts
         }
 
         return problems.ToImmutable();
+
+        // A restored container and its own former records are not several containers.
+        bool AwaitsRejoin(EndpointTable endpoints, EndpointView loser) =>
+            table.Attributes.Keys.Any(host => WasOnce(host, loser.Owner))
+            || endpoints.Named(loser.Name).Any(winner => !winner.NameLoses && WasOnce(loser.Owner, winner.Owner));
+
+        bool WasOnce(NodeId host, NodeId former) =>
+            table.Attributes.GetValueOrDefault(host, AttributesRecord.None).NamesFormer(former);
     }
 
     /// <summary>The first overlap of each address family.</summary>

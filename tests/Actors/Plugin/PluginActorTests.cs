@@ -57,6 +57,18 @@ public sealed class PluginActorTests : PluginTestKit
     }
 
     [Fact]
+    public void A_call_during_a_rejoin_waits_for_the_mesh()
+    {
+        MakeInside();
+        Do(() => _plugin.Tell(new MeshRestarting()));
+        Ask(new ReleasePool("pool"));
+        Assert.False(HasMessages);
+
+        Do(() => _plugin.Tell(MeshAbsent.Instance));
+        ExpectMsg(Acknowledged.Instance);
+    }
+
+    [Fact]
     public void Refused_removals_leave_one_notice_for_each_network()
     {
         ProblemBoard board = ProblemBoard.Of(Sys);

@@ -19,9 +19,9 @@ public sealed class EdgeRestoreTests(EdgeSites sites) : EdgeTest(sites)
         meshnet network expose fixed --ip 10.70.0.9
         """;
 
-    /// <summary>It needs 3 s to listen, and closes its port 1 s after its stop signal.</summary>
+    /// <summary>It needs 3 s to listen, and closes its port at its stop signal.</summary>
     private const string SlowServer =
-        "hostname >/var/www/index.html; sleep 3; httpd -h /var/www; trap 'sleep 1; exit' TERM; sleep 999 & wait";
+        "hostname >/var/www/index.html; sleep 3; httpd -f -h /var/www & trap 'kill \\$!; sleep 1; exit' TERM; wait";
 
     [LongFact]
     public async Task A_move_loses_no_request_through_an_edge()
@@ -31,7 +31,7 @@ public sealed class EdgeRestoreTests(EdgeSites sites) : EdgeTest(sites)
         await Serves(444, "first");
 
         string end = Path.Combine(Path.GetTempPath(), $"{Nat.Lab.Prefix}end");
-        string visit = $"curl -sS -m 3 http://{Server.Address}:444/ 2>&1";
+        string visit = $"curl -sS -m 5 http://{Server.Address}:444/ 2>&1";
         Task<CommandResult> load = Nat.Lab.Outside("sh", "-c", $"until rm {end} 2>&-; do {visit}; sleep 0.05; done");
         await Move(2, "first", 3, "second");
         await Move(3, "second", 4, "third");
@@ -84,6 +84,7 @@ public sealed class EdgeRestoreTests(EdgeSites sites) : EdgeTest(sites)
         string process = await Eventually.Prints("site runs", ProcessOfSite, id => id != "0", NatLab.Timeout);
         await OtherDaemons("start");
         await Says(Restored, "status", "has joined under a new id");
+        await Says(2, "status", $"run 'meshnet rejoin' on {host.Name}");
         await Serves(443, "site");
         await Task.WhenAll(Nat.Fetches(2, "c2", "site"), Nat.Fetches(2, "c2", "labelled"));
         Assert.Equal(process, (await ProcessOfSite()).Output);

@@ -80,6 +80,18 @@ public sealed class AlertLogTests
     }
 
     [Fact]
+    public void What_a_restore_explains_is_not_posted_and_does_not_end()
+    {
+        Alert early = new("db", "", "db is down");
+        Alert late = new("web", "", "web is down");
+        Poll(3, early);
+        Poll(2, early, late);
+        Poll(9, early with { IsExplained = true }, late with { IsExplained = true }, new("rejoin", "a", "rejoin c"));
+
+        Assert.Equal(["Problem: db is down", "Problem on a: rejoin c"], _posts);
+    }
+
+    [Fact]
     public void A_storm_stays_within_the_limits()
     {
         Poll(9, [.. Enumerable.Range(0, 500).Select(number => new Alert($"{number}", "a", new('x', 9000)))]);

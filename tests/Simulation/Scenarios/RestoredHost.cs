@@ -1,8 +1,10 @@
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Mesh;
 using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
+using static MeshNet.Simulation.Cluster.Placement;
 
 namespace MeshNet.Simulation.Scenarios;
 
@@ -59,6 +61,9 @@ internal static class RestoredHost
         Stage.Require(Endpoint(other, host.Id, "db") is null, "I1", "db has its address without an operator's word");
         bool hasName = !Endpoint(other, host.Id, "web")!.NameLoses;
         Stage.Require(hasName != isMoved, "R9", "a name must pass at once in place, and never at another address");
+        MeshView view = Stage.View(other);
+        Stage.Require(view.Conflicts.IsEmpty, "R9", "a container is said to conflict with its former self");
+        Stage.Require(MeshProblems.OfRejoined(view, Stage.Members(other)).Count() == 1, "R9", "no rejoin is named");
 
         // With hosts apart, this may find no majority, or leave the take-over waiting.
         Task<StepFailure?> first = host.Rejoin(RejoinKind.Confirmed);
@@ -174,6 +179,50 @@ internal static class RestoredHost
         }
 
         output.WriteLine("both clones are hosts of their own");
+    }
+
+    /// <summary>The copy has another address or, behind another NAT, the same one.</summary>
+    public static void Unchanged(int nodes, ulong seed, TextWriter output)
+    {
+        foreach (bool isBehindNat in new[] { false, true })
+        {
+            Placement home = isBehindNat ? Cone(1) : Open;
+            Stage stage = new NatMesh(nodes, seed, Open, Open, Open, home).Stage;
+            (Host other, Host original) = (stage.Hosts[0], stage.Hosts[3]);
+            stage.Await(original.Engine.RunAsync("web", NatMesh.Network, null, restartsAlways: true));
+            stage.ComeToRest(60);
+            NodeId former = original.Id;
+            Host copy = new(stage.World, nodes, stage.World.Random.Child("copy"), isBehindNat ? Cone(2) : Open);
+            copy.BecomeCloneOf(original);
+            copy.WasRolledBack = true;
+            stage.World.Hosts.Add(copy);
+            stage.Part([original]);
+            stage.Pass(20_000);
+            copy.Start();
+            copy.Engine.Start();
+            stage.Pass(20_000);
+            Stage.Require(!Stage.Status(copy).Standing.IsRetired, "R9", "the copy does not pass for a reboot");
+
+            // Like a rebooted host, it would reuse the original's address, which R9 does not rule out.
+            stage.Await(copy.Engine.RunAsync("web", NatMesh.Network, Fixed, restartsAlways: false));
+            stage.Pass(5000);
+
+            stage.World.Underlay.HealCuts();
+            TimeSpan back = stage.Until(s_minute, () => Poll(copy, Poll(original, FindNameless())), 500);
+            Stage.Require(Stage.Members(copy).Identity == IdentityState.Clone, "R9", "the copy has not yielded");
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"back after {back.TotalSeconds:F1} s"));
+            stage.Pass(10_000);
+            Rejoin(stage, copy, RejoinKind.Confirmed);
+            stage.Pass(20_000);
+            Rejoin(stage, original, RejoinKind.Confirmed);
+            Converge(stage);
+            Stage.Require(FindNameless() is null, "R9", "the original has lost its name again");
+
+            string? FindNameless() =>
+                original.Id != former && Endpoint(other, original.Id, "web") is { NameLoses: false }
+                    ? null
+                    : "the original does not have its name";
+        }
     }
 
     private static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)

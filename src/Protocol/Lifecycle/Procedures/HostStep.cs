@@ -13,7 +13,8 @@ public abstract record HostStep
     public sealed record Start : HostStep;
 
     /// <summary>Stops the actors, if they run.</summary>
-    public sealed record Shutdown : HostStep;
+    /// <param name="IsRestart">A <see cref="Start"/> follows, so the host does not leave its mesh.</param>
+    public sealed record Shutdown(bool IsRestart = false) : HostStep;
 
     public sealed record Commit(StoreWrite Row) : HostStep;
 

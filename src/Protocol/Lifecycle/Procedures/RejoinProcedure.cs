@@ -88,7 +88,7 @@ public sealed class RejoinProcedure(HostLife life, ReadBucket read, ProcedureTim
         null => "this host is neither restored nor a clone, so it has nothing to rejoin: see 'meshnet status'",
         { Contacts.IsEmpty: true } =>
             "this host knows no other host: run 'meshnet reset --force', start the daemon, and join with a token",
-        { IsClone: false } when needsId && HasTwin(members) =>
+        { IsClone: false } when needsId && HasTwin(members) && !members.HasCopyYielded =>
             "another machine runs as this host: run 'meshnet rejoin --clone' on the one that is the copy",
         _ => null,
     };
@@ -96,7 +96,7 @@ public sealed class RejoinProcedure(HostLife life, ReadBucket read, ProcedureTim
     private IEnumerable<HostStep> Restart(HostStep change)
     {
         _isStopped = true;
-        yield return new HostStep.Shutdown();
+        yield return new HostStep.Shutdown(IsRestart: true);
         yield return change;
         yield return new HostStep.Start();
         _isStopped = false;

@@ -1,0 +1,24 @@
+namespace MeshNet.Messages;
+
+/// <summary>
+/// Finds the hosts that have taken a new id and wait for <c>meshnet rejoin</c> (R9). Each names its former id in an
+/// attribute, so that the others report one problem instead of all that follows from that id's records.
+/// </summary>
+public static class RejoinedHosts
+{
+    /// <summary>The attribute with the former id, if that cannot be running.</summary>
+    public const string InPlace = "former-id";
+
+    /// <summary>The attribute with the former id, if that may be running elsewhere.</summary>
+    public const string Elsewhere = "former-id-elsewhere";
+
+    public static bool NamesFormer(this AttributesRecord attributes, NodeId former) =>
+        (attributes.Values.GetValueOrDefault(InPlace) ?? attributes.Values.GetValueOrDefault(Elsewhere)) is { } id
+        && id == $"{former}";
+
+    /// <summary>The record of the host that has had this id; null if there is none.</summary>
+    public static NodeRecord? RejoinedFrom(this MeshView view, NodeId former) => view.Attributes
+        .Where(host => host.Value.NamesFormer(former))
+        .Select(host => view.Nodes.GetValueOrDefault(host.Key))
+        .FirstOrDefault(host => host is not null);
+}
