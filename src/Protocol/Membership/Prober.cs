@@ -184,6 +184,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
         {
             _alertUntil = context.Now + AlertTime;
             AskHelpers(sequence, probe, entry.Member);
+            ProbeBehind(entry.Member);
         }
 
         if (probe.TryRepeat())
@@ -191,6 +192,31 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
             Send(sequence, entry.Member);
         }
     }
+
+    /// <summary>
+    /// Nobody notices a host that dies together with its relays. So after a relay's missed ack the other relays of its
+    /// hosts are probed, and after the last one's those hosts. A host that is not open may only have lost that relay.
+    /// </summary>
+    private void ProbeBehind(Member relay)
+    {
+        MemberTable table = context.Table;
+        if (table.Self.IsOutboundOnly || context.Lag.IsBehind)
+        {
+            return;
+        }
+
+        foreach (Member host in table.OutboundOnly.Where(host => host.IsWatchedBy(relay)))
+        {
+            Member next = host.Reach!.Relays.Where(id => !IsInDoubt(id)).Select(table.Find).FirstOrDefault() ?? host;
+            if (next.Id != table.Self.Id)
+            {
+                ProbeOutOfTurn(next);
+            }
+        }
+    }
+
+    private bool IsInDoubt(NodeId id) => context.Table.Find(id) is not { Status: MemberStatus.Alive }
+        || _inFlight.Values.Any(probe => probe.Target == id && probe.AskedHelpers);
 
     private void AskHelpers(uint sequence, ProbeInFlight probe, Member target)
     {

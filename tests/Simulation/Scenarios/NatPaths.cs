@@ -127,6 +127,11 @@ internal static class NatPaths
         Require(mesh, "an open host", () => [mesh.Hosts.First(host => !IsRelay(host))]);
         Require(mesh, "a host and its relay", () => [home, mesh.Hosts.First(IsRelay)], secondsMax: 7);
 
+        // Hosts behind NAT that lose both relays can confirm nothing for a while, with or without heartbeats.
+        mesh = new(nodes, seed, [.. Enumerable.Repeat(Open, nodes - 1), Cone(1)]);
+        home = mesh.Hosts[^1];
+        Require(mesh, "a host and both its relays", () => [home, .. mesh.Hosts.Where(IsRelay)], secondsMax: 6.5);
+
         bool IsRelay(Host host) => Stage.Members(home).Members[home.Id].Reach!.Relays.Contains(host.Id);
 
         void Require(NatMesh mesh, string who, Func<Host[]> choose, double secondsMax = 5.2)
