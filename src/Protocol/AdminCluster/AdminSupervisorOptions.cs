@@ -11,9 +11,6 @@ public sealed record AdminSupervisorOptions
     /// <summary>Gossip rounds in which a change reaches all members of a large cluster, with a wide margin.</summary>
     private const int SpreadRounds = 30;
 
-    /// <summary>The link heartbeat is slowed down too, and every version closes a link that was silent for ten minutes (admin.conf).</summary>
-    private static readonly TimeSpan IdleIntervalMax = TimeSpan.FromMinutes(5);
-
     /// <summary>How long the reason to found a cluster or restart must persist, since gossip may still be in flight.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -32,8 +29,11 @@ public sealed record AdminSupervisorOptions
     /// <summary>The period of Akka.Cluster's gossip and leader actions while it converges. It cannot be shorter than admin.conf sets it.</summary>
     public TimeSpan GossipInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Their period in a calm cluster, and during a hold-down.</summary>
-    public TimeSpan IdleInterval { get; init; } = TimeSpan.FromSeconds(30);
+    /// <summary>
+    /// Their period in a calm cluster, and during a hold-down. A round costs 1.6 kB even in a pair. The link heartbeat
+    /// is slowed down too, and every version closes a link that was silent for ten minutes (admin.conf).
+    /// </summary>
+    public TimeSpan IdleInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>How long the supervisor does nothing after a host came or went, or after it was woken late itself. Zero in a small mesh.</summary>
     public TimeSpan HoldDown { get; init; }
@@ -44,7 +44,6 @@ public sealed record AdminSupervisorOptions
     public AdminSupervisorOptions For(int hosts)
     {
         double steps = Math.Clamp((hosts - SmallMesh.MembersMax) / HostsPerStep, 0, StepsMax);
-        TimeSpan idle = IdleInterval * (1 + steps);
         return this with
         {
             Settle = Settle * (1 + steps),
@@ -52,7 +51,6 @@ public sealed record AdminSupervisorOptions
             Calm = Calm + (Settle * steps),
             JoinTimeout = JoinTimeout * (1 + steps),
             GossipInterval = GossipInterval * (1 + steps),
-            IdleInterval = idle < IdleIntervalMax ? idle : IdleIntervalMax,
             HoldDown = Settle * steps,
         };
     }
