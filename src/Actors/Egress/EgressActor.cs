@@ -31,6 +31,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private readonly MeshNodeParts _parts;
     private readonly EgressRecorder _recorder;
     private readonly List<LookupEvent> _waiting = [];
+    private readonly List<IActorRef> _joiners = [];
     private LocalContainers? _local;
     private ImmutableSortedSet<NodeId> _dead = [];
     private ImmutableArray<EgressContainer> _containers = [];
@@ -52,7 +53,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Receive<LocalContainers>(OnContainers);
         Receive<ProcessHeld>(OnHeld);
         Receive<ContainerJoining>(OnJoining);
-        Receive<BridgeReady>(ready => Enforce(ready.Asker));
+        Receive<BridgeReady>(ready => EnforceSoon(ready.Asker));
+        Receive<JoinsDue>(_ => Enforce());
         Receive<LookupEvent>(OnLookup);
         Receive<GetEgressStatus>(_ => OnGetStatus());
         ReceiveNewest<MembershipView>(OnMembers);
@@ -279,7 +281,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
         if (!container.IsStarting)
         {
-            Enforce(Sender);
+            EnforceSoon(Sender);
             return;
         }
 
@@ -292,7 +294,14 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             : new AwaitEngineGateway(reply));
     }
 
-    private void Enforce(IActorRef asker)
+    /// <summary>The joins that are in the mailbox share one pass, as the hundreds of a boot must.</summary>
+    private void EnforceSoon(IActorRef asker)
+    {
+        _joiners.Add(asker);
+        Coalesce(new JoinsDue());
+    }
+
+    private void Enforce()
     {
         _starts++;
         OnDue(Faults.IsEmpty ? Pass.Change : Pass.Resync);
@@ -302,9 +311,11 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             OnDue(Pass.Resync);
         }
 
-        asker.Tell(Faults.FirstOrDefault(fault => fault.Object == KernelObject.Rules) is { } failure
+        object reply = Faults.FirstOrDefault(fault => fault.Object == KernelObject.Rules) is { } failure
             ? new Refused($"the egress list cannot be enforced: {failure.Message}", RefusalCode.StepFailed)
-            : Acknowledged.Instance);
+            : Acknowledged.Instance;
+        _joiners.ForEach(joiner => joiner.Tell(reply));
+        _joiners.Clear();
     }
 
     private void PublishExitResolvers()
@@ -431,4 +442,6 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     }
 
     private sealed record BridgeReady(IActorRef Asker);
+
+    private sealed record JoinsDue;
 }

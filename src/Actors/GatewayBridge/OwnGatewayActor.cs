@@ -23,6 +23,9 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     private readonly GatewayLeases _leases = new();
     private readonly SortedSet<EndpointId> _reservations = [];
 
+    /// <summary>The requests whose leases wait for the next pass. Those of a boot share few passes.</summary>
+    private readonly List<(EndpointId Lease, Action<string?> Reply)> _waiting = [];
+
     /// <summary>Null while there should be no bridge.</summary>
     private Block? _subnet;
     private GatewayPools _pools;
@@ -50,6 +53,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Receive<DisconnectGatewayBridge>(Disconnect);
         Receive<Lingered>(_ => OnLingered());
         Receive<LinkDeleted>(OnLinkDeleted);
+        Receive<LeasesDue>(_ => Program(Pass.Change));
     }
 
     protected override string Title => GatewayLinks.FullName;
@@ -109,7 +113,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     protected override void OnDue(Pass pass)
     {
         Drop(HasEnded);
-        Reconcile(pass);
+        Program(pass);
     }
 
     protected override void OnSettled()
@@ -124,6 +128,9 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
     private static object ReplyTo(string? refusal, object success) =>
         refusal is null ? success : new Refused(refusal, RefusalCode.StepFailed);
+
+    private static Action<string?> Acknowledge(IActorRef asker) =>
+        refusal => asker.Tell(ReplyTo(refusal, Acknowledged.Instance));
 
     /// <summary>Docker applies its <c>host_binding_ipv4</c> only in its own bridge driver.</summary>
     private ImmutableArray<PublishedPort> AtDefaultAddress(ImmutableArray<PublishedPort> ports)
@@ -162,8 +169,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         WithIpv6Forwarding(request.Nat, () => WithPools(() =>
         {
             LeaseRequest wanted = new(request.Endpoint, request.ContainerId, new EndpointLease(request.Nat), []);
-            string? refusal = Lease(wanted, request.Endpoint);
-            asker.Tell(ReplyTo(refusal, Status));
+            Lease(wanted, request.Endpoint, refusal => asker.Tell(ReplyTo(refusal, Status)));
         }));
     }
 
@@ -179,7 +185,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Drop(other => other.Kind is EndpointLease && other != lease && HasEnded(other));
         LeaseRequest request = new(lease.Endpoint, lease.ContainerId, lease.Kind, AtDefaultAddress(ports.Ports));
         _leases.Withdraw(request);
-        Sender.Tell(ReplyTo(Lease(request, lease.Endpoint), Acknowledged.Instance));
+        Lease(request, lease.Endpoint, Acknowledge(Sender));
     }
 
     private void Connect(ConnectGatewayBridge request)
@@ -201,8 +207,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
 
         IActorRef asker = Sender;
         LeaseRole role = hasOtherRoute ? LeaseRole.PortsOnly : LeaseRole.DefaultRoute;
-        WithIpv6Forwarding(request.Nat, () => WithPools(() =>
-            asker.Tell(ReplyTo(LeaseToProcess(request, role), Acknowledged.Instance))));
+        WithIpv6Forwarding(request.Nat, () => WithPools(() => LeaseToProcess(request, role, Acknowledge(asker))));
     }
 
     private void WithIpv6Forwarding(NatEndpoint? nat, Action then)
@@ -250,7 +255,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             DropEndedReservations();
             _reservations.Add(request.Endpoint);
             _subnet ??= ChooseSubnet(out _);
-            Reconcile(Pass.Change);
+            Program(Pass.Change);
             asker.Tell(request.Reply);
         });
     }
@@ -276,63 +281,80 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
             _ => new PoolsListed(null, then));
     }
 
-    private string? LeaseToProcess(ConnectGatewayBridge request, LeaseRole role)
+    private void LeaseToProcess(ConnectGatewayBridge request, LeaseRole role, Action<string?> reply)
     {
         if (_kernel.NamespaceOf(request.ProcessId) is not { } sandbox)
         {
-            return $"the container's process {request.ProcessId} is gone";
+            reply($"the container's process {request.ProcessId} is gone");
+            return;
         }
 
         bool takesIpv6 = _settings.OwnIpv6Subnet is not null || request.Nat?.Ipv6Address is not null;
         if (!takesIpv6 && request.Ports.FirstOrDefault(port => port.HostAddress is { AddressFamily: AddressFamily.InterNetworkV6 }) is { } port)
         {
-            return $"cannot publish on {port.HostAddress}, because {GatewayLinks.FullName} carries only IPv4: publish on an IPv4 address, or set {Ipv6SubnetKey}";
+            reply($"cannot publish on {port.HostAddress}, because {GatewayLinks.FullName} carries only IPv4: "
+                + $"publish on an IPv4 address, or set {Ipv6SubnetKey}");
+            return;
         }
 
         ProcessLease kind = request.Nat is { } nat
             ? new LabelLease(request.ProcessId, sandbox, nat)
             : new InterfaceLease(request.ProcessId, sandbox) { FirstInterface = request.FirstInterface };
         ConnectGatewayBridge asked = _leases.OfContainer(request, sandbox);
-        return Lease(new(asked.Endpoint, asked.ContainerId, kind with { Role = role }, asked.Ports), request.Endpoint);
+        Lease(new(asked.Endpoint, asked.ContainerId, kind with { Role = role }, asked.Ports), request.Endpoint, reply);
     }
 
-    /// <returns>Null if the lease is in the kernel; otherwise the reason.</returns>
-    private string? Lease(LeaseRequest asked, EndpointId user)
+    /// <param name="reply">Gets null once the lease is in the kernel; otherwise the reason.</param>
+    private void Lease(LeaseRequest asked, EndpointId user, Action<string?> reply)
     {
         string refused = "";
         if ((_subnet ?? ChooseSubnet(out refused)) is not { } subnet)
         {
-            return $"{GatewayLinks.FullName} cannot be created: {refused}";
+            reply($"{GatewayLinks.FullName} cannot be created: {refused}");
+            return;
         }
 
         if (_leases.Add(asked, subnet, _kernel.PortError) is { } refusal)
         {
             // Other leases may have ended or lost ports for this request.
-            Reconcile(Pass.Change);
-            return refusal;
+            Program(Pass.Change);
+            reply(refusal);
+            return;
         }
 
         _leases.AddUser(asked.Endpoint, user);
         _subnet = subnet;
-        return ApplyOrRollBack(asked.Endpoint);
+        _waiting.Add((asked.Endpoint, reply));
+        Coalesce(new LeasesDue());
     }
 
-    /// <summary>Programs a new lease into the kernel, and rolls it back on failure.</summary>
-    private string? ApplyOrRollBack(EndpointId endpoint)
+    /// <summary>Runs a pass, rolls back the new leases that it could not program, and answers their requests.</summary>
+    private void Program(Pass pass)
     {
-        INatLease? translated = _leases.All[endpoint].Kind as INatLease;
-        string?[] keys = [GatewayLinks.NameOf(endpoint), translated?.Nat.Network.ToString()];
-        string[] messages = [.. Reconcile(Pass.Change).Faults
-            .Where(fault => fault.Object == KernelObject.Bridge || keys.Contains(fault.Key))
-            .Select(fault => fault.Message)];
-        if (messages.Length == 0)
+        List<KernelFault> faults = Reconcile(pass).Faults;
+        (EndpointId Lease, Action<string?> Reply, string? Refusal)[] outcomes =
+            [.. _waiting.Select(one => (one.Lease, one.Reply, FindRefusal(one.Lease, faults)))];
+        _waiting.Clear();
+        HashSet<EndpointId> failed = [.. outcomes.Where(one => one.Refusal is not null).Select(one => one.Lease)];
+        if (failed.Count > 0)
         {
-            return null;
+            Drop(lease => failed.Contains(lease.Endpoint));
+            Reconcile(Pass.Change);
         }
 
-        _leases.Remove(endpoint);
-        Reconcile(Pass.Change);
-        return string.Join("; ", messages);
+        Array.ForEach(outcomes, one => one.Reply(one.Refusal));
+    }
+
+    private string? FindRefusal(EndpointId endpoint, List<KernelFault> faults)
+    {
+        if (_leases.All.GetValueOrDefault(endpoint) is not { } lease)
+        {
+            return "the container has ended meanwhile";
+        }
+
+        string?[] keys = [GatewayLinks.NameOf(endpoint), (lease.Kind as INatLease)?.Nat.Network.ToString()];
+        KernelFault[] own = [.. faults.Where(fault => fault.Object == KernelObject.Bridge || keys.Contains(fault.Key))];
+        return own.Length == 0 ? null : string.Join("; ", own.Select(fault => fault.Message));
     }
 
     /// <summary>Replies first, so that deleting the veth does not delay a container's stop.</summary>
@@ -341,7 +363,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         Sender.Tell(Acknowledged.Instance);
         if (_leases.RemoveUser(request.Endpoint))
         {
-            Reconcile(Pass.Change);
+            Program(Pass.Change);
         }
     }
 
@@ -363,7 +385,7 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
         if (_leases.All.IsEmpty && _reservations.Count == 0)
         {
             _subnet = null;
-            Reconcile(Pass.Change);
+            Program(Pass.Change);
         }
     }
 
@@ -375,6 +397,8 @@ internal sealed class OwnGatewayActor : Reconciler<GatewayPlan>
     }
 
     private sealed record Lingered;
+
+    private sealed record LeasesDue;
 
     private sealed record LinkDeleted(string Name);
 

@@ -4,38 +4,61 @@ namespace MeshNet.Docker.Plugin;
 
 /// <summary>Asks the plugin's actor.</summary>
 /// <param name="plugin">The actor.</param>
-/// <param name="timeout">The timeout for one reply. dockerd itself would wait forever.</param>
+/// <param name="timeout">How long a call waits while none succeeds. dockerd itself would wait forever.</param>
 public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCalls
 {
+    /// <summary>In a boot, a call queues behind hundreds. While those succeed, it waits this many timeouts.</summary>
+    private const int TimeoutsMax = 6;
+
     /// <summary>How long past the timeout a late reply is still awaited. A pool granted even later expires by itself.</summary>
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(1);
+
+    private long _successes;
 
     public async Task<T> AskAsync<T>(object question, CancellationToken cancellationToken)
         where T : class
     {
-        Task<object> answering = plugin.Ask<object>(question, timeout + Lateness, CancellationToken.None);
-        object answer;
+        Task<object> answering =
+            plugin.Ask<object>(question, (timeout * TimeoutsMax) + Lateness, CancellationToken.None);
+        object? answer = null;
+        for (int timeouts = 1; answer is null; timeouts++)
+        {
+            long successes = Interlocked.Read(ref _successes);
+            answer = await WaitAsync(answering, cancellationToken);
+            if (answer is null && (timeouts == TimeoutsMax || successes == Interlocked.Read(ref _successes)))
+            {
+                ReleaseLatePool(answering);
+                string what = $"{question.GetType().Name} within {(timeout * timeouts).TotalSeconds:0.#} s";
+                throw new PluginException($"meshnet did not answer {what}: see 'meshnet status' and its log");
+            }
+        }
+
+        Interlocked.Add(ref _successes, answer is T ? 1 : 0);
+        return answer switch
+        {
+            T expected => expected,
+            Refused refused => throw new PluginException(refused.Reason),
+            _ => throw new InvalidOperationException(
+                $"{question.GetType().Name} was answered with {answer.GetType().Name}."),
+        };
+    }
+
+    /// <returns>Null after one timeout.</returns>
+    private async Task<object?> WaitAsync(Task<object> answering, CancellationToken cancellationToken)
+    {
         try
         {
-            answer = await answering.WaitAsync(timeout, cancellationToken);
+            return await answering.WaitAsync(timeout, cancellationToken);
         }
-        catch (TimeoutException failure)
+        catch (TimeoutException)
         {
-            ReleaseLatePool(answering);
-            throw new PluginException(
-                $"meshnet did not answer {question.GetType().Name} within {timeout.TotalSeconds:0.#} s: see 'meshnet status' and its log", failure);
+            return null;
         }
         catch (OperationCanceledException)
         {
             ReleaseLatePool(answering);
             throw;
         }
-        return answer switch
-        {
-            T expected => expected,
-            Refused refused => throw new PluginException(refused.Reason),
-            _ => throw new InvalidOperationException($"{question.GetType().Name} was answered with {answer.GetType().Name}."),
-        };
     }
 
     /// <summary>Releases a pool that was granted too late. Docker never learns of it, so its subnet would stay unusable until it expires.</summary>

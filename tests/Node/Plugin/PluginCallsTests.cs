@@ -62,6 +62,20 @@ public sealed class PluginCallsTests : IDisposable
         await next;
     }
 
+    [Fact]
+    public async Task A_call_waits_for_as_long_as_others_succeed()
+    {
+        PluginCalls calls = new(_plugin, TimeSpan.FromSeconds(3));
+        Task<PoolGranted> queued = calls.AskAsync<PoolGranted>(Question, CancellationToken.None);
+        await Next();
+        Task<PoolGranted> other = calls.AskAsync<PoolGranted>(Question, CancellationToken.None);
+        (await Next()).Sender.Tell(Granted);
+        await other;
+
+        PluginException refusal = await Assert.ThrowsAsync<PluginException>(() => queued);
+        Assert.Contains("within 6 s", refusal.Message, StringComparison.Ordinal);
+    }
+
     private async Task<(object Message, IActorRef Sender)> Next() => await _heard.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
 
     private sealed class Listener : ReceiveActor

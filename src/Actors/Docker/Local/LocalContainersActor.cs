@@ -34,11 +34,17 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     /// <summary>The ids of the containers whose links have just changed, and may do so again.</summary>
     private readonly SortedSet<string> _changing = new(StringComparer.Ordinal);
+
+    /// <summary>The joins that wait for the next pass. In a boot, one for each would take too long.</summary>
+    private readonly List<IActorRef> _joiners = [];
     private ContainerTable _listed = ContainerTable.Empty;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;
     private IDisposable? _watch;
+
+    /// <summary>Something has changed since <see cref="_current"/> was derived.</summary>
     private bool _hasChanged = true;
+    private bool _isUnpublished;
 
     /// <summary>False from a listing that found no unknown link until the kernel's next event.</summary>
     private bool _mayHaveUnknownLink = true;
@@ -165,9 +171,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         }
 
         _saved.Follow(_running);
-        _hasChanged = true;
-        Refresh(Pass.Change);
-        Sender.Tell(Acknowledged.Instance);
+        _joiners.Add(Sender);
+        PublishSoon();
     }
 
     private string? FindServedPath(string id) => _current.Unattached.Where(one => one.Id == id)
@@ -372,9 +377,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         }
 
         SaveLabels();
-        if (_hasChanged)
+        if (_isUnpublished)
         {
-            _hasChanged = false;
+            _isUnpublished = false;
             _saved.KeepOnly(_endpoints);
             _endpoints.TakeEgressChanges(_current).ForEach(change => _mesh.Tell(change, ActorRefs.NoSender));
             IEnumerable<KeyValuePair<EndpointId, EndpointSandbox>> standIns = _current.Unattached
@@ -384,6 +389,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All.SetItems(standIns) });
             RecheckSoon();
         }
+
+        _joiners.ForEach(joiner => joiner.Tell(Acknowledged.Instance));
+        _joiners.Clear();
     }
 
     /// <summary>Reads the containers that have rules, in their turn or if one of them may have a new link.</summary>
@@ -391,7 +399,10 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     {
         _intervals += pass == Pass.Periodic ? 1u : 0;
         bool isDue = pass == Pass.Periodic && _intervals % IntervalsPerReading == 0;
-        if (pass == Pass.Change || !_current.All.Any(one => one.NeedsRules) || !(isDue || HasUnknownLink()))
+
+        // An unknown link is most likely a starting container's, and in a boot there is always one.
+        bool waits = pass == Pass.Change || (pass == Pass.Resync && _current.All.Any(one => one.IsStarting));
+        if (waits || !_current.All.Any(one => one.NeedsRules) || !(isDue || HasUnknownLink()))
         {
             return;
         }
@@ -442,7 +453,12 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             }
         }
 
-        _current = _hasChanged ? _withLists.AddTo(_endpoints.ToContainers(AwaitsList)) : _current;
+        if (_hasChanged)
+        {
+            _current = _withLists.AddTo(_endpoints.ToContainers(AwaitsList));
+            _hasChanged = false;
+            _isUnpublished = true;
+        }
     }
 
     private ImmutableSortedDictionary<string, string>? LabelsOf(string id) =>
