@@ -20,6 +20,10 @@ public static class ContainerResolverFile
 
     public static ImmutableArray<string> SearchDomains(string path) => ResolverFile.SearchDomains(ReadOrEmpty(path));
 
+    /// <returns>The default if there is no such file.</returns>
+    public static DateTime WrittenAt(string path) =>
+        path.Length > 0 && new FileInfo(path) is { Exists: true } file ? file.LastWriteTimeUtc : default;
+
     public static void Redirect(string path) => Edit(path, text => ResolverFile.Redirect(text, Resolver));
 
     /// <summary>A file that is gone, or that the container has filled with something else, is left alone.</summary>

@@ -48,6 +48,7 @@ internal sealed class NameServer : INameServer
     private int _beats;
     private int _checks;
     private int _absences;
+    private DateTime _resolverFileWritten;
     private volatile bool _areRulesMissing;
     private volatile string? _error;
     private volatile bool _isProbeLost;
@@ -222,7 +223,14 @@ internal sealed class NameServer : INameServer
     /// <summary>Tests the effect of the rules with packets, and looks for a resolv.conf that bypasses them.</summary>
     public void Check()
     {
-        _bypass = _servers.FindBypass(ResolverFilePath);
+        // The time of a link, or of two writes in one clock tick, hides a change until the next comparison.
+        DateTime written = ContainerResolverFile.WrittenAt(ResolverFilePath);
+        if (written != _resolverFileWritten || _checks % ChecksPerComparison == 0)
+        {
+            _resolverFileWritten = written;
+            _bypass = _servers.FindBypass(ResolverFilePath);
+        }
+
         lock (_lock)
         {
             if (_closed || _areRulesMissing)

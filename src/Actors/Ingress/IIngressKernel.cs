@@ -41,10 +41,13 @@ public interface IIngressKernel : IBlockingAdapter
 /// <summary>A container of this host that serves ingress ports.</summary>
 /// <param name="ProcessId">Any process of the container.</param>
 /// <param name="MtuMax">The largest reply that the container may send.</param>
-public sealed record IngressBackend(string Id, int ProcessId, ImmutableArray<IngressPort> Ports, int MtuMax)
+public sealed record IngressBackend(string Id, int ProcessId, ValueArray<IngressPort> Ports, int MtuMax)
 {
     /// <summary>The container's endpoints on single-interface networks.</summary>
-    public ImmutableArray<EndpointId> Endpoints { get; init; } = [];
+    public ValueArray<EndpointId> Endpoints { get; init; } = [];
+
+    /// <summary>The last location holds, unless the container's listening sockets or nftables have changed.</summary>
+    public bool IsRoutine { get; init; }
 }
 
 /// <summary>The address at which this host reaches a container.</summary>

@@ -66,7 +66,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         ReceiveNewest<MembershipView>(OnMembers);
         Receive<EngineEvent>(OnEngineEvent);
         Receive<LocalContainers>(containers => Find(_backends.Follow(containers)));
-        Receive<Lookup>(lookup => lookup.Containers.ForEach(OnLookup));
+        Receive<Lookup>(lookup => lookup.Containers.ForEach(container => OnLookup(container, lookup.IsPeriodic)));
         Receive<GetIngressStatus>(_ => OnGetStatus());
         Receive<RefusalsEnded>(_ => _refusals = default);
         Receive<Acknowledged>(_ => { });
@@ -164,7 +164,8 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         (_followed, _services) = (view, services);
         if (hasChanged || pass != Pass.Change)
         {
-            Find(_backends.Follow(view.Self, services, refreshesAll: pass == Pass.Periodic));
+            bool isPeriodic = pass == Pass.Periodic;
+            Find(_backends.Follow(view.Self, services, refreshesAll: isPeriodic), isPeriodic);
             Follow(pass);
         }
     }
@@ -235,7 +236,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     {
         foreach (string container in _backends.Starting)
         {
-            Attach(container);
+            Attach(container, isPeriodic: false);
         }
 
         IngressPortStatus[] ports = [.. Ports().Select(port => Diagnosis.WithFindings(port, _members))];
@@ -244,22 +245,22 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     }
 
     /// <summary>A lookup may reconcile, which must not happen within a pass.</summary>
-    private void Find(List<string> containers)
+    private void Find(List<string> containers, bool isPeriodic = false)
     {
         if (containers.Count > 0)
         {
-            Self.Tell(new Lookup(containers));
+            Self.Tell(new Lookup(containers, isPeriodic));
         }
     }
 
-    private void OnLookup(string container)
+    private void OnLookup(string container, bool isPeriodic)
     {
         if (!_backends.TryBeginLookup(container))
         {
             return;
         }
 
-        Attach(container);
+        Attach(container, isPeriodic);
         if (_backends.IsStarting(container))
         {
             StartOnce(nameof(Recheck), new Recheck(), RecheckInterval);
@@ -267,9 +268,9 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         }
     }
 
-    private void Attach(string container)
+    private void Attach(string container, bool isPeriodic)
     {
-        if (_backends.Attach(container, View!))
+        if (_backends.Attach(container, View!, isPeriodic))
         {
             Follow(Pass.Change);
         }
@@ -334,5 +335,5 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     private sealed record RefusalsEnded;
 
     /// <summary>One message for many containers, because the problems of all ports are derived after each.</summary>
-    private sealed record Lookup(List<string> Containers);
+    private sealed record Lookup(List<string> Containers, bool IsPeriodic);
 }

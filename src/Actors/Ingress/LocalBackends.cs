@@ -9,6 +9,9 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     /// <summary>How many lookups of a container that does not listen yet follow each other quickly.</summary>
     private const int RechecksMax = 10;
 
+    /// <summary>After those, one periodic lookup in this many compares everything, which makes 20 s.</summary>
+    private const int LookupsPerComparison = 4;
+
     private readonly SortedDictionary<string, Backend> _byId = new(StringComparer.Ordinal);
     private LocalContainers _containers = LocalContainers.None;
     private NodeId _self;
@@ -104,15 +107,18 @@ internal sealed class LocalBackends(IIngressKernel kernel)
 
     /// <summary>Finds where a container's connections enter, and repairs its rules.</summary>
     /// <returns>True if the container's <see cref="IngressLocation"/> has changed.</returns>
-    public bool Attach(string container, MeshView view)
+    public bool Attach(string container, MeshView view, bool isPeriodic)
     {
         Backend known = _byId[container];
-        ImmutableArray<IngressPort> ports = [.. known.Members.Select(member => member.Port)];
         IEnumerable<EndpointId> endpoints = _containers.All.Where(one => one.Id == container)
             .SelectMany(one => one.Endpoints.Where((_, index) => one.Networks[index].HasNatGateway));
-        IngressLocation place = known.Process != 0
-            ? kernel.Attach(new(container, known.Process, ports, MtuMax(view)) { Endpoints = [.. endpoints] })
-            : new(null, "has no process that can be found");
+        IngressBackend backend = new(container, known.Process, [.. known.Members.Select(one => one.Port)], MtuMax(view))
+        {
+            Endpoints = [.. endpoints],
+            IsRoutine = isPeriodic && known.Lookups > RechecksMax && known.Lookups % LookupsPerComparison != 0,
+        };
+        IngressLocation place =
+            known.Process != 0 ? kernel.Attach(backend) : new(null, "has no process that can be found");
         known.Failures = place.Address is null ? known.Failures + 1 : 0;
 
         // While Docker connects or disconnects a network, a container has no default route for a moment.

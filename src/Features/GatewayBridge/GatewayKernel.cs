@@ -131,7 +131,8 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
             result.Try(KernelObject.Link, GatewayLinks.Bridge, () => EnsureContainers(plan, trusted, bridge, result));
         }
 
-        _last = plan;
+        // After a failure, the next call looks at every veth.
+        _last = result.Succeeded ? plan : null;
         EnsureTranslations(plan, isTrusted: trusted is not null, result);
         EnsureRules(plan, trusted, result);
 
@@ -166,7 +167,7 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     /// <summary>Opens a port for hairpin NAT only once the table that guards it is in place.</summary>
     private void EnsureIsolation(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
     {
-        GatewayLease[] changed = [.. plan.Leases.Values.Where(lease => trusted?.Leases.GetValueOrDefault(lease.Endpoint) != lease)];
+        GatewayLease[] changed = ChangedLeases(plan, trusted);
         NftablesTable guard = Table(OwnGatewayRules.BridgeTable, HairpinRules.Isolation());
         bool isNeeded = trusted is null || changed.Any(lease => !lease.Ports.IsEmpty) || !OpenPorts(trusted).SequenceEqual(OpenPorts(plan));
         bool isGuarded = isNeeded && result.TryEdit(KernelObject.Rules, guard.Name, () => guard.Ensure(HairpinRules.Ports(OpenPorts(plan))));
@@ -183,22 +184,23 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
         }
     }
 
+    private static GatewayLease[] ChangedLeases(GatewayPlan plan, GatewayPlan? trusted) =>
+        [.. plan.Leases.Values.Where(lease => trusted?.Leases.GetValueOrDefault(lease.Endpoint) != lease)];
+
     private static IEnumerable<string> OpenPorts(GatewayPlan plan) =>
         plan.Leases.Values.Where(lease => !lease.Ports.IsEmpty).Select(lease => GatewayLinks.NameOf(lease.Endpoint));
 
     /// <param name="trusted">A plan whose containers are assumed to be set up already, so that a start costs only one container's work.</param>
     private void EnsureContainers(GatewayPlan plan, GatewayPlan? trusted, int bridge, KernelResult result)
     {
-        IReadOnlyDictionary<string, Link> ports = _devices.Ports();
+        GatewayLease[] changed = ChangedLeases(plan, trusted);
+        IEnumerable<EndpointId>? due =
+            trusted?.Leases.Keys.Except(plan.Leases.Keys).Concat(changed.Select(lease => lease.Endpoint));
+        IReadOnlyDictionary<string, Link> ports = _devices.Ports(due);
         _devices.RemoveUnknown(plan, ports, result);
-        foreach (GatewayLease lease in plan.Leases.Values)
+        foreach (GatewayLease lease in changed)
         {
             string name = GatewayLinks.NameOf(lease.Endpoint);
-            if (ports.ContainsKey(name) && trusted?.Leases.GetValueOrDefault(lease.Endpoint) == lease)
-            {
-                continue;
-            }
-
             if (lease.Kind is ProcessLease process && NamespaceOf(process.ProcessId) != process.Namespace)
             {
                 // The container has ended; the next resync drops its lease.

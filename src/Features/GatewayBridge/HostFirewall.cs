@@ -20,7 +20,7 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
     private const string DockerBridge = EngineGateway.NetworkName;
     private const int SendersMax = 3;
 
-    private readonly EgressProbe _probe = new(host);
+    private readonly EgressProbe _probe = new(host) { HasList = link => EgressHost.HasList(host, link) };
     private readonly LeaseDirectory _leases = new(host.Directory);
 
     /// <summary>Null while the engine is unreachable or has no docker_gwbridge.</summary>

@@ -3,6 +3,8 @@ using MeshNet.Linux.Containers;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Interop;
+using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
@@ -13,32 +15,28 @@ namespace MeshNet.Features.Ingress;
 internal sealed class AttachedContainers(GatewayHost host)
 {
     private readonly Dictionary<string, Attached> _attached = [];
+
+    /// <summary>The result of each container's last comparison, unless that failed.</summary>
+    private readonly Dictionary<string, IngressLocation> _places = [];
     private readonly AliasRoutes _routes = new(host.Netlink);
+
+    /// <summary>Most hosts have no ingress link, and are spared the listing of all links.</summary>
+    private bool _mayHaveLinks = true;
 
     public IngressLocation Attach(IngressBackend backend)
     {
+        IngressLocation place;
         try
         {
-            using ContainerSide container = ContainerSide.Open(backend.ProcessId);
-            if (container.Namespace.Inode == host.Namespace.Inode)
-            {
-                // The process id may have been reused since it was looked up.
-                return new(null, "has no network namespace of its own");
-            }
-
-            _routes.EnsureSources();
-            IngressLocation place = new IngressAttachment(host, container, backend).Ensure();
-            if (place.Container is not null)
-            {
-                _attached[backend.Id] = new(backend.ProcessId, container.Namespace.Inode);
-            }
-
-            return place;
+            place = Locate(backend);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return new(null, $"cannot be prepared for ingress: {failure.Message}");
+            place = new(null, $"cannot be prepared for ingress: {failure.Message}");
         }
+
+        _mayHaveLinks |= place.Container is not { OnLink: null };
+        return place;
     }
 
     /// <exception cref="IOException">The kernel refused.</exception>
@@ -61,16 +59,55 @@ internal sealed class AttachedContainers(GatewayHost host)
 
         _routes.KeepOnly(containers.SelectMany(container => container.Veths));
         string[] containerIds = [.. containers.Select(container => container.Id)];
-        new IngressLinks(host.Netlink).KeepOnly(containerIds);
+        _mayHaveLinks = _mayHaveLinks && new IngressLinks(host.Netlink).KeepOnly(containerIds);
         foreach ((string id, Attached former) in _attached.ExceptBy(containerIds, pair => pair.Key).ToArray())
         {
             _attached.Remove(id);
-            using ContainerSide? container = TryOpen(former.ProcessId);
+            _places.Remove(id);
+            using ContainerSide? container = TryOpen(former.Backend.ProcessId);
             if (container?.Namespace.Inode == former.Namespace)
             {
                 new ContainerReplies(container.Netlink).Remove();
             }
         }
+    }
+
+    private IngressLocation Locate(IngressBackend backend)
+    {
+        using ContainerSide container = ContainerSide.Open(backend.ProcessId);
+        NetworkNamespace inside = container.Namespace;
+        if (inside.Inode == host.Namespace.Inode)
+        {
+            // The process id may have been reused since it was looked up.
+            return new(null, "has no network namespace of its own");
+        }
+
+        Dictionary<string, ImmutableArray<IPEndPoint>> sockets = backend.Ports.Select(port => port.Protocol)
+            .Distinct()
+            .ToDictionary(protocol => protocol, protocol => ListeningSockets.Of(inside, protocol));
+        Attached now = new(
+            backend with { IsRoutine = false },
+            inside.Inode,
+            NftablesQueries.Generation(inside),
+            [.. sockets.Values.SelectMany(some => some)]);
+
+        // A deleted ingress link is restored sooner than the rest.
+        if (backend.IsRoutine && _attached.GetValueOrDefault(backend.Id) == now
+            && _places.GetValueOrDefault(backend.Id) is { Container.OnLink: null } known)
+        {
+            return known;
+        }
+
+        _places.Remove(backend.Id);
+        _routes.EnsureSources();
+        IngressLocation place = new IngressAttachment(host, container, backend, sockets).Ensure();
+        if (place.Container is not null)
+        {
+            _attached[backend.Id] = now;
+            _places[backend.Id] = place;
+        }
+
+        return place;
     }
 
     /// <returns>Null if the container has ended, and its rules with it.</returns>
@@ -86,5 +123,7 @@ internal sealed class AttachedContainers(GatewayHost host)
         }
     }
 
-    private sealed record Attached(int ProcessId, ulong Namespace);
+    /// <param name="Generation">That of the container's nftables.</param>
+    private sealed record Attached(
+        IngressBackend Backend, ulong Namespace, uint Generation, ValueArray<IPEndPoint> Sockets);
 }

@@ -13,19 +13,19 @@ namespace MeshNet.Features.Ingress;
 /// Prepares one container for its ingress connections, and checks whether it serves them. The checks only inform the
 /// user: they do not change where connections enter.
 /// </summary>
+/// <param name="sockets">The container's listening sockets, by protocol.</param>
 /// <exception cref="IOException">The container has ended, or the kernel refused.</exception>
-internal sealed class IngressAttachment(GatewayHost host, ContainerSide container, IngressBackend backend)
+internal sealed class IngressAttachment(
+    GatewayHost host,
+    ContainerSide container,
+    IngressBackend backend,
+    Dictionary<string, ImmutableArray<IPEndPoint>> sockets)
 {
     private readonly ContainerEntries _entries =
         new(host.Netlink, container.Netlink, NatLink.Of(host, backend.Endpoints));
     private readonly ContainerReplies _replies = new(container.Netlink);
     private readonly IngressLinks _links = new(host.Netlink);
     private readonly string[] _filtered = ContainerFirewallProbe.FilteredHooks(container.Namespace);
-
-    private readonly Dictionary<string, ImmutableArray<IPEndPoint>> _sockets = backend.Ports
-        .Select(port => port.Protocol)
-        .Distinct()
-        .ToDictionary(protocol => protocol, protocol => ListeningSockets.Of(backend.ProcessId, protocol));
 
     public IngressLocation Ensure()
     {
@@ -58,7 +58,7 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
 
     private IngressFinding? CheckListener(IngressPort port, IPAddress address)
     {
-        if (ListeningSockets.FindMismatch(_sockets[port.Protocol], port.ContainerPorts, address) is not { } reason)
+        if (ListeningSockets.FindMismatch(sockets[port.Protocol], port.ContainerPorts, address) is not { } reason)
         {
             return null;
         }
@@ -74,7 +74,7 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
             return Unverified(port, $"{reason}; its own NAT rules may forward the port");
         }
 
-        bool isIdle = !_sockets[port.Protocol].Any(ListeningSockets.IsServer);
+        bool isIdle = !sockets[port.Protocol].Any(ListeningSockets.IsServer);
         return new(port.Ports, backend.Id, isIdle ? IngressVerdict.Idle : IngressVerdict.Broken, reason);
     }
 
@@ -122,7 +122,7 @@ internal sealed class IngressAttachment(GatewayHost host, ContainerSide containe
     private HashSet<int> PortsAt(IngressPort port, params IPAddress[] addresses) =>
         [.. SocketsOf(port).Where(socket => addresses.Contains(socket.Address)).Select(socket => socket.Port)];
 
-    private IEnumerable<IPEndPoint> SocketsOf(IngressPort port) => _sockets[port.Protocol]
+    private IEnumerable<IPEndPoint> SocketsOf(IngressPort port) => sockets[port.Protocol]
         .Where(socket => port.ContainerPorts.Contains(port.Protocol, (ushort)socket.Port))
         .Where(ListeningSockets.IsServer);
 }

@@ -120,9 +120,13 @@ public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressK
     /// </summary>
     private string[] FindUplinkBridges()
     {
-        IReadOnlyList<Link> links = host.Netlink.Links.List();
-        HashSet<int?> masters = [.. links.Where(port => !IsOfContainer(port)).Select(port => port.MasterIndex)];
-        return [.. links.Where(link => link.Kind == "bridge" && masters.Contains(link.Index)).Select(link => link.Name)];
+        LinkOperations links = host.Netlink.Links;
+        return
+        [
+            .. from bridge in links.ListOfKind("bridge")
+               where bridge.Group != OverlayNames.LinkGroup && !links.ListPorts(bridge.Index).All(IsOfContainer)
+               select bridge.Name,
+        ];
 
         // On a host that is itself a container, the uplink is a veth too, but has a name such as eth0.
         static bool IsOfContainer(Link port) =>

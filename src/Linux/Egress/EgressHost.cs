@@ -31,6 +31,10 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
         || table.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal);
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
+    public static bool HasList(GatewayHost host, int link) =>
+        NftablesTable.Exists($"{LinkRules.TablePrefix}{link}", host.Namespace);
+
+    /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => (_links.List(), _hold.IsActive());
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
@@ -72,7 +76,8 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
                 }
             }
 
-            HoldRestoredLinks(plan);
+            ImmutableArray<int> withTables = _links.List();
+            HoldRestoredLinks(plan, [.. withTables], comparesAll);
             _hold.Release(plan.Open);
             if (plan.HoldsNewLinks || (wasHolding && withRules.Count < links.Length))
             {
@@ -83,7 +88,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
                 _hold.Remove();
             }
 
-            foreach (int index in _links.List().Except(links.Select(one => one.Link.Index)))
+            foreach (int index in withTables.Except(links.Select(one => one.Link.Index)))
             {
                 Link? link = host.Netlink.Links.Find(index);
                 if (link is null || IsRouted(link) || plan.Open.Any(open => open.Index == index))
@@ -130,16 +135,15 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
         where link is not null
         select new FilteredLink(new(link.Index, link.Name, IsIngress: false), Routes: []) { Senders = [.. senders] };
 
-    private void HoldRestoredLinks(EgressPlan plan)
+    private void HoldRestoredLinks(EgressPlan plan, ValueArray<int> filtered, bool compares)
     {
         bool isEnforced = !plan.Settings.IsDryRun;
         bool hasPorts = isEnforced && host.Netlink.Links.Find(GatewayLinks.Bridge) is not null;
         IEnumerable<string> ports = plan.Filtered.Select(one => one.Link.Name)
             .Where(name => OverlayLinks.IsName(name, GatewayLinks.Prefix))
             .Concat(plan.Endpoints.Select(GatewayLinks.NameOf));
-        ImmutableArray<int> filtered = _links.List();
-        _restoredPorts.Ensure(hasPorts ? [.. ports] : [], filtered);
-        _restoredRouted.Ensure(isEnforced ? [.. plan.Routed.Select(RoutedLinkOf)] : [], filtered);
+        _restoredPorts.Ensure(hasPorts ? [.. ports] : [], filtered, compares);
+        _restoredRouted.Ensure(isEnforced ? [.. plan.Routed.Select(RoutedLinkOf)] : [], filtered, compares);
     }
 
     private bool HasExitTable() => NftablesTable.Exists(ExitRules.Table, host.Namespace);

@@ -92,5 +92,5 @@ public static class EgressLinks
 
     /// <summary>Such a bridge passes frames to the LAN, which never reach the host's IP hooks.</summary>
     private static bool HasUplink(RoutingNetlink host, Link bridge) =>
-        host.Links.List().Any(port => port.MasterIndex == bridge.Index && port.Kind != Veth);
+        host.Links.ListPorts(bridge.Index).Any(port => port.Kind != Veth);
 }

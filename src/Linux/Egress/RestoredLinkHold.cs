@@ -30,16 +30,25 @@ internal sealed class RestoredLinkHold(string table, NetworkNamespace host)
         """;
 
     private readonly NftablesTable _table = new(table, [], Body, host);
+    private (ValueArray<string> Names, ValueArray<int> Filtered)? _written;
 
     /// <param name="names">The links that need a list, whether they exist or not.</param>
     /// <param name="filtered">The indexes of the links that have one.</param>
-    public void Ensure(IReadOnlyCollection<string> names, IEnumerable<int> filtered)
+    /// <param name="compares">False only checks that the table exists, unless the links have changed.</param>
+    public void Ensure(ValueArray<string> names, ValueArray<int> filtered, bool compares = true)
     {
+        if (!compares && _written == (names, filtered) && (names.IsEmpty || NftablesTable.Exists(table, host)))
+        {
+            return;
+        }
+
+        _written = null;
         Dictionary<string, ImmutableSortedSet<string>> sets = new()
         {
             ["listed"] = NftablesTable.Elements(names),
             ["filtered"] = NftablesTable.Elements(filtered),
         };
-        _ = names.Count == 0 ? _table.Delete() : _table.Ensure(sets);
+        _ = names.IsEmpty ? _table.Delete() : _table.Ensure(sets);
+        _written = (names, filtered);
     }
 }

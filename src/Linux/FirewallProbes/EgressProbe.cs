@@ -55,6 +55,9 @@ public sealed class EgressProbe(GatewayHost host)
         {{IngressProbe.Body}}
         """;
 
+    /// <summary>Whether the host's link of this index has an egress list, which drops every probe.</summary>
+    public Predicate<int> HasList { get; init; } = _ => false;
+
     /// <summary>The interface by which containers reach the outside; empty if the host has no such route.</summary>
     public string Uplink() => RouteView.InterfaceTo(host.Netlink, Paths[0].To);
 
@@ -107,14 +110,21 @@ public sealed class EgressProbe(GatewayHost host)
         string.Join('\n', Paths.Select(path => $"    ip daddr {path.To} udp dport {DiscardPort} {action(path.Bridge)}"));
 
     /// <summary>Runs a step with a container's namespace and its gateway on the bridge.</summary>
-    /// <returns>The default if the container has ended, or routes the packet elsewhere, such as into its VPN.</returns>
+    /// <returns>The default if the container has ended, has a list, or routes elsewhere, as into its VPN.</returns>
     private T? Inside<T>(string sender, Link bridge, IPAddress to, Func<NetworkNamespace, IPAddress, T> step)
     {
-        IPAddress[] gateways = [.. host.Netlink.Addresses.List().Where(address => address.LinkIndex == bridge.Index).Select(address => address.Address)];
         try
         {
             using ContainerSide container = ContainerSide.Open(sender);
-            return container.Netlink.Routes.Lookup(to).Gateway is { } gateway && gateways.Contains(gateway) ? step(container.Namespace, gateway) : default;
+            if (container.Netlink.Routes.Lookup(to) is not { Gateway: { } gateway, LinkIndex: int link }
+                || (container.Netlink.Links.Find(link)?.PeerIndex is { } port && HasList(port)))
+            {
+                return default;
+            }
+
+            bool isOnBridge =
+                host.Netlink.Addresses.List().Any(own => own.LinkIndex == bridge.Index && own.Address.Equals(gateway));
+            return isOnBridge ? step(container.Namespace, gateway) : default;
         }
         catch (Exception gone) when (gone is (IOException or SocketException) and not NftablesException)
         {

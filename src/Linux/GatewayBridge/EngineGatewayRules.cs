@@ -122,9 +122,9 @@ public sealed class EngineGatewayRules(GatewayHost host)
         string? edit = table.Ensure();
 
         // Ports come and go with containers, which is not drift.
-        IReadOnlyList<Link> links = host.Netlink.Links.List();
-        int bridge = links.FirstOrDefault(link => link.Name == Bridge)?.Index ?? -1;
-        table.Ensure(HairpinRules.Ports(links.Where(link => link.MasterIndex == bridge).Select(link => link.Name)
+        LinkOperations links = host.Netlink.Links;
+        IReadOnlyList<Link> ports = links.Find(Bridge) is { } bridge ? links.ListPorts(bridge.Index) : [];
+        table.Ensure(HairpinRules.Ports(ports.Select(link => link.Name)
             .Where(name => name.StartsWith(Veth, StringComparison.Ordinal) && name.All(char.IsAsciiLetterOrDigit))));
         return edit;
     }

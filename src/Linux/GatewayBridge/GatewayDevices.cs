@@ -63,8 +63,11 @@ public sealed class GatewayDevices(GatewayHost host)
     }
 
     /// <summary>The host ends of the veths, by name.</summary>
-    public IReadOnlyDictionary<string, Link> Ports() =>
-        Links.List().Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name)).ToDictionary(link => link.Name);
+    /// <param name="leases">Only those of these leases; null for all.</param>
+    public IReadOnlyDictionary<string, Link> Ports(IEnumerable<EndpointId>? leases = null) =>
+        (leases?.Select(GatewayLinks.NameOf).Select(Links.Find).OfType<Link>() ?? Links.List())
+            .Where(link => link.Kind == "veth" && GatewayLinks.IsName(link.Name))
+            .ToDictionary(link => link.Name);
 
     /// <summary>Reports the name of the bridge or of a veth when it is deleted, by this daemon too.</summary>
     public IDisposable WatchDeletions(Action<string> deleted)

@@ -1,3 +1,4 @@
+using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Routes;
@@ -17,18 +18,23 @@ public sealed class HostNetwork(RoutingNetlink netlink)
     /// </summary>
     public IReadOnlyList<HostAddress> ListAddresses()
     {
-        Dictionary<int, Link> links = netlink.Links.List()
-            .Where(link => link.IsUp && !OverlayNames.IsOurs(link, OverlayNames.TransitPrefix))
-            .Where(link => !OverlayNames.IsOurs(link, OverlayNames.IngressPrefix))
-            .ToDictionary(link => link.Index);
-        bool hasBond = links.Values.Any(link => link.BondMode is not null);
+        InterfaceAddress[] addresses =
+            [.. netlink.Addresses.List().Where(one => !IsLinkLocal(one.Address) && !IPAddress.IsLoopback(one.Address))];
+
+        // Most links are containers' veths, which have no such address. A bond may be below any link.
+        bool hasBond = netlink.Links.ListOfKind("bond").Any();
+        IEnumerable<Link> candidates = hasBond
+            ? netlink.Links.List()
+            : addresses.Select(one => one.LinkIndex).Distinct().Select(netlink.Links.Find).OfType<Link>();
+        Dictionary<int, Link> links = candidates.Where(MayCarryUnderlay).ToDictionary(link => link.Index);
         return
         [
-            .. from address in netlink.Addresses.List()
-               where links.ContainsKey(address.LinkIndex) && !IsLinkLocal(address.Address) && !IPAddress.IsLoopback(address.Address)
+            .. from address in addresses
+               where links.ContainsKey(address.LinkIndex)
                let link = links[address.LinkIndex]
                orderby link.IsLoopback
-               select new HostAddress(address.Address, address.PrefixLength, link.Name, link.IsLoopback ? UplinkMtu(address.Address.AddressFamily, links) : link.Mtu)
+               let mtu = link.IsLoopback ? UplinkMtu(address.Address.AddressFamily) : link.Mtu
+               select new HostAddress(address.Address, address.PrefixLength, link.Name, mtu)
                {
                    Mac = link.IsLoopback || (hasBond && new LinkStack(link, links.Values).MacRewritingBond is not null) ? null : link.Mac,
                    IsDynamic = address.IsDynamic,
@@ -37,12 +43,17 @@ public sealed class HostNetwork(RoutingNetlink netlink)
         ];
     }
 
+    private static bool MayCarryUnderlay(Link link) => link.IsUp
+        && !OverlayNames.IsOurs(link, OverlayNames.TransitPrefix)
+        && !OverlayNames.IsOurs(link, OverlayNames.IngressPrefix);
+
     /// <summary>The MTU for an address on lo, whose own says nothing about the wire: that of the default route's link. Path MTU discovery corrects it downwards.</summary>
-    private int UplinkMtu(AddressFamily family, Dictionary<int, Link> links)
+    private int UplinkMtu(AddressFamily family)
     {
         try
         {
-            return links.GetValueOrDefault(netlink.Routes.Lookup(Anywhere(family)).LinkIndex) is { IsLoopback: false } uplink ? uplink.Mtu : EthernetMtu;
+            Link? uplink = netlink.Links.Find(netlink.Routes.Lookup(Anywhere(family)).LinkIndex);
+            return uplink is { IsLoopback: false } && MayCarryUnderlay(uplink) ? uplink.Mtu : EthernetMtu;
         }
         catch (NetlinkException)
         {

@@ -39,14 +39,16 @@ public sealed class IngressLinks(RoutingNetlink netlink)
     }
 
     /// <summary>Removes the links of all other containers.</summary>
-    public void KeepOnly(IEnumerable<string> containerIds)
+    /// <returns>Whether there was any link.</returns>
+    public bool KeepOnly(IEnumerable<string> containerIds)
     {
-        IEnumerable<Link> ours = netlink.Links.List()
-            .Where(link => OverlayNames.IsOurs(link, OverlayNames.IngressPrefix));
+        Link[] ours = [.. netlink.Links.List().Where(link => OverlayNames.IsOurs(link, OverlayNames.IngressPrefix))];
         foreach (Link unused in ours.ExceptBy(containerIds.Select(NameOf), link => link.Name))
         {
             netlink.Links.Delete(unused.Index);
         }
+
+        return ours.Length > 0;
     }
 
     internal static void SetNeighbour(RoutingNetlink side, int link, IPAddress address, MacAddress mac)

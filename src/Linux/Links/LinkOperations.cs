@@ -11,13 +11,33 @@ public sealed class LinkOperations(NetlinkSocket socket)
     /// <summary>The link group used for batch deletion: the kernel deletes a group at the cost of one link.</summary>
     private const uint DeletionGroup = LinkMark.DeletionGroup;
 
-    public IReadOnlyList<Link> List()
+    public IReadOnlyList<Link> List() => List(_ => { });
+
+    /// <summary>The kernel filters, so the veths of hundreds of containers cost next to nothing.</summary>
+    public IEnumerable<Link> ListOfKind(string kind)
+    {
+        // It ignores the filter while the kind's module is not loaded.
+        return List(WriteFilter).Where(link => link.Kind == kind);
+
+        void WriteFilter(NetlinkWriter request)
+        {
+            using (request.Nested(IFLA_LINKINFO))
+            {
+                request.Attribute(IFLA_INFO_KIND, kind);
+            }
+        }
+    }
+
+    public IReadOnlyList<Link> ListPorts(int master) => List(request => request.Attribute(IFLA_MASTER, master));
+
+    private List<Link> List(Action<NetlinkWriter> writeFilter)
     {
         NetlinkWriter request = new();
         using (request.Message(RTM_GETLINK, 0))
         {
             request.Structure(new LinkHeader());
             request.Attribute(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
+            writeFilter(request);
         }
 
         return socket.Dump<Link>(request, "list links", LinkCodec.TryRead);

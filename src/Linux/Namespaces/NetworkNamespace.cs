@@ -7,6 +7,12 @@ namespace MeshNet.Linux.Namespaces;
 /// <summary>A handle on a network namespace (network_namespaces(7)). The namespace lives at least as long as the handle.</summary>
 public sealed class NetworkNamespace : IDisposable
 {
+    /// <summary>That of every thread outside <see cref="Run{T}"/>. To open it costs more than to enter it.</summary>
+    private static NetworkNamespace? s_home;
+
+    [ThreadStatic]
+    private static bool s_isAway;
+
     private readonly SafeDescriptor _descriptor;
 
     private NetworkNamespace(SafeDescriptor descriptor, string description)
@@ -46,15 +52,18 @@ public sealed class NetworkNamespace : IDisposable
     public T Run<T>(Func<T> function)
     {
         ArgumentNullException.ThrowIfNull(function);
-        using NetworkNamespace outside = OpenCurrent();
+        NetworkNamespace home = LazyInitializer.EnsureInitialized(ref s_home, OpenCurrent);
+        using NetworkNamespace? outside = s_isAway ? OpenCurrent() : null;
         Enter();
+        s_isAway = true;
         try
         {
             return function();
         }
         finally
         {
-            outside.Return();
+            (outside ?? home).Return();
+            s_isAway = outside is not null;
         }
     }
 

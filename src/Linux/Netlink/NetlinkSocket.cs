@@ -20,6 +20,9 @@ public sealed class NetlinkSocket : IDisposable
 
     internal NetlinkSocket(INetlinkTransport transport) => _transport = transport;
 
+    /// <inheritdoc cref="INetlinkTransport.NamespaceCookie"/>
+    internal ulong? NamespaceCookie => _transport.NamespaceCookie;
+
     /// <summary>Opens a socket in the calling thread's network namespace.</summary>
     public static NetlinkSocket Open() => new(NetlinkTransport.Open());
 

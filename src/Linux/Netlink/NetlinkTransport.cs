@@ -20,6 +20,17 @@ internal sealed class NetlinkTransport : INetlinkTransport
 
     private NetlinkTransport(SafeDescriptor descriptor) => _descriptor = descriptor;
 
+    public unsafe ulong? NamespaceCookie
+    {
+        get
+        {
+            ulong cookie;
+            socklen_t length = sizeof(ulong);
+            using BorrowedDescriptor used = new(_descriptor);
+            return getsockopt(used, SOL_SOCKET, SO_NETNS_COOKIE, &cookie, &length) < 0 ? null : cookie;
+        }
+    }
+
     /// <param name="family">rtnetlink, or another of the kernel's netlink families.</param>
     public static unsafe NetlinkTransport Open(int family = NETLINK_ROUTE)
     {

@@ -10,7 +10,11 @@ public static class NftablesQueries
 {
     /// <summary>A number that changes with every transaction in the namespace, also those of iptables-nft.</summary>
     /// <exception cref="NetlinkException">nftables cannot be queried.</exception>
-    public static uint Generation(NetworkNamespace inside)
+    public static uint Generation(NetworkNamespace inside) => Version(inside).Generation;
+
+    /// <summary>The same, with the namespace's <see cref="NetlinkSocket.NamespaceCookie"/>.</summary>
+    /// <exception cref="NetlinkException">nftables cannot be queried.</exception>
+    internal static (ulong? Namespace, uint Generation) Version(NetworkNamespace inside)
     {
         NetlinkWriter request = new();
         using (request.Message(NFT_GETGEN, 0))
@@ -18,7 +22,9 @@ public static class NftablesQueries
             request.Structure(new NetfilterHeader());
         }
 
-        return Get<uint>(inside, request, "read the generation of nftables", TryReadGeneration);
+        using NetlinkSocket socket = inside.Run(NetlinkSocket.OpenNetfilter);
+        uint generation = socket.Get<uint>(request, "read the generation of nftables", TryReadGeneration);
+        return (socket.NamespaceCookie, generation);
     }
 
     /// <summary>The packets of a named counter in a table of the inet family; 0 if there is none.</summary>
@@ -36,7 +42,8 @@ public static class NftablesQueries
 
         try
         {
-            return Get<long>(inside, request, $"read counter {counter} of table {table}", TryReadPackets);
+            using NetlinkSocket socket = inside.Run(NetlinkSocket.OpenNetfilter);
+            return socket.Get<long>(request, $"read counter {counter} of table {table}", TryReadPackets);
         }
         catch (NetlinkException refusal) when (refusal.Errno == LibC.ENOENT)
         {
@@ -80,13 +87,6 @@ public static class NftablesQueries
             digest.AddRule(rule);
             return false;
         }
-    }
-
-    private static T Get<T>(NetworkNamespace inside, NetlinkWriter request, string operation, NetlinkParser<T> parser)
-    {
-        ArgumentNullException.ThrowIfNull(inside);
-        using NetlinkSocket socket = inside.Run(NetlinkSocket.OpenNetfilter);
-        return socket.Get(request, operation, parser);
     }
 
     internal static bool TryReadGeneration(in NetlinkMessage message, out uint generation)

@@ -63,10 +63,15 @@ public sealed class NftablesTable(
 
     /// <summary>The same, but a dynamic set, which can be huge, reads as empty unless it is one of these.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public TableContents? Read(IEnumerable<string> sets) => TableContents.Read(
-        _table,
-        networkNamespace,
-        (set, layout) => sets.Contains(set) || (!layout.IsDynamic && Expected.Layouts.ContainsKey(set)));
+    public TableContents? Read(IEnumerable<string> sets)
+    {
+        return ListedTables.Read(_table, networkNamespace, body, sets, List);
+
+        TableContents? List() => TableContents.Read(
+            _table,
+            networkNamespace,
+            (set, layout) => sets.Contains(set) || (!layout.IsDynamic && Expected.Layouts.ContainsKey(set)));
+    }
 
     /// <summary>Reconciles the rules and sets.</summary>
     /// <param name="wanted">Each set's elements, written as <see cref="Read()"/> returns them.</param>

@@ -24,6 +24,27 @@ public sealed class NftablesTableTests
     internal static Dictionary<string, ImmutableSortedSet<string>> Wanted =>
         new() { ["ports"] = ["eth0"], ["subnets"] = ["127.0.0.0/24"] };
 
+    [PrivilegedFact]
+    public void A_listing_is_reused_only_until_a_transaction_and_only_in_its_namespace()
+    {
+        const string Static = "set s { type inet_service; }\n";
+        using TestNamespace first = new("nft");
+        using TestNamespace second = new("nft");
+        first.Execute("nft", $"table {Name} {{ set s {{ type inet_service; elements = {{ 1 }}; }}; }}");
+        second.Execute("nft", $"table {Name} {{ set s {{ type inet_service; elements = {{ 2 }}; }}; }}");
+
+        Assert.Equal(["1"], Read(first).ElementsOf("s"));
+        Assert.Equal(["2"], Read(second).ElementsOf("s"));
+        bool hasCookies = NftablesQueries.Version(first.Namespace).Namespace is not null;
+        Assert.Equal(hasCookies, ReferenceEquals(Read(first), Read(first)));
+
+        first.Execute("nft", $"add element {Name} s {{ 3 }}");
+        Assert.Equal(["1", "3"], Read(first).ElementsOf("s"));
+
+        static TableContents Read(TestNamespace host) =>
+            new NftablesTable(Name, [], Static, host.Namespace).Read(["s"])!;
+    }
+
     /// <summary>With a wrong count, reading one container's table dumps the chains of all, or misses one.</summary>
     [PrivilegedFact]
     public void A_netdev_tables_chains_are_counted_without_its_anonymous_sets()

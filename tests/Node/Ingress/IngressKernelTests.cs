@@ -569,10 +569,44 @@ public sealed class IngressKernelTests : IDisposable
         _world.Host.Execute("sh", "-ec", "nft list table meshnet_ingress | unshare --net nft -f -");
     }
 
+    [PrivilegedFact]
+    public void A_routine_lookup_notices_a_new_server_a_new_firewall_and_lost_rules()
+    {
+        _kernel.Apply([Here(0)]);
+        Assert.Equal(IngressVerdict.Idle, Settled().Findings.Single().Verdict);
+
+        using Socket server = Serve(_world.Containers[0].Inside, Any(8080));
+        Assert.Empty(Routine().Findings);
+
+        Settled();
+        string rules = _world.Containers[0].Inside.Execute("nft", "list ruleset");
+        Shell(0, "nft flush ruleset");
+        Routine();
+        Assert.Equal(rules, _world.Containers[0].Inside.Execute("nft", "list ruleset"));
+
+        Settled();
+        Shell(0, "nft 'table ip own { chain c { type filter hook input priority 0; policy drop; }; }'");
+        Assert.Equal(IngressVerdict.Unverified, Routine().Findings.Single().Verdict);
+
+        IngressLocation Routine() => _kernel.Attach(BackendOf(0, "tcp") with { IsRoutine = true });
+
+        IngressLocation Settled()
+        {
+            // The first lookup may write rules itself.
+            Attach(0);
+            IngressLocation place = Attach(0);
+            Assert.Same(place, Routine());
+            return place;
+        }
+    }
+
     public void Dispose() => _world.Dispose();
 
-    private IngressLocation Attach(int container, string protocol = "tcp") => _kernel.Attach(
-        new(new((char)('a' + container), 64), _world.Containers[container].ProcessId, [new(protocol, 80, 8080)], 1500));
+    private IngressBackend BackendOf(int container, string protocol) =>
+        new(new((char)('a' + container), 64), _world.Containers[container].ProcessId, [new(protocol, 80, 8080)], 1500);
+
+    private IngressLocation Attach(int container, string protocol = "tcp") =>
+        _kernel.Attach(BackendOf(container, protocol));
 
     private IngressRoute Here(int container, string protocol = "tcp")
     {
