@@ -4,12 +4,23 @@ namespace MeshNet.Linux.Host;
 /// <param name="Root">A directory of the file system, or a name such as <c>net:[4026532001]</c>.</param>
 public sealed record Mount(string Root, string Point, string Type)
 {
-    /// <summary>Other types are in memory, shared with other hosts, or may be either, as those of FUSE.</summary>
-    private static readonly string[] s_diskTypes =
-        ["ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "vfat", "exfat", "ntfs3", "fuseblk"];
+    private static readonly string[] s_memoryTypes =
+    [
+        "tmpfs", "ramfs", "devtmpfs", "devpts", "proc", "sysfs", "cgroup", "cgroup2", "mqueue", "hugetlbfs", "bpf",
+        "debugfs", "tracefs", "securityfs", "configfs", "nsfs",
+    ];
 
-    /// <summary>The file system is on this host's own disks.</summary>
-    public bool IsOnDisk => s_diskTypes.Contains(Type);
+    private static readonly string[] s_sharedTypes =
+    [
+        "nfs", "nfs4", "cifs", "smb3", "ceph", "9p", "virtiofs", "afs", "gfs2", "ocfs2", "lustre", "beegfs",
+        "fuse.glusterfs", "fuse.ceph-fuse", "fuse.juicefs", "fuse.seaweedfs", "fuse.sshfs", "fuse.rclone", "fuse.s3fs",
+    ];
+
+    /// <summary>
+    /// The file system is on this host's own disks. An unknown type counts, because taking local data for shared would
+    /// split a client's writes in silence.
+    /// </summary>
+    public bool IsOnDisk => !s_memoryTypes.Contains(Type) && !s_sharedTypes.Contains(Type);
 
     /// <summary>Leaves out lines of another form.</summary>
     public static IEnumerable<Mount> Parse(IEnumerable<string> lines)

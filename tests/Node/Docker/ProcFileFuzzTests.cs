@@ -18,7 +18,7 @@ public sealed class ProcFileFuzzTests
     [Fact]
     public void Only_the_hosts_own_disks_count() =>
         Assert.Equal(
-            ["/my data", "/files"],
+            ["/", "/my data", "/files"],
             Mount.Parse(Sample.Split('\n')).Where(mount => mount.IsOnDisk).Select(mount => mount.Point));
 
     [Fact]
