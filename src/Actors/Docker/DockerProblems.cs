@@ -87,19 +87,19 @@ public static class DockerProblems
     public static readonly ProblemType<(string container, string network, string command)> NetworkLost = new(
         "container-network-lost",
         Severity.Critical,
-        "container {container} has lost network {network}, as happens on Docker 29 when a start fails",
+        "container {container} has lost network {network}",
         Remedy.Fix("{command}"))
     {
         Delay = TimeSpan.FromSeconds(2),
-        Help = "The container was started again before the daemon could restore its network. The command connects it "
-            + "with its aliases and addresses. If those had not been saved, create the container again. If you "
-            + "disconnected it on purpose while the daemon was down, connect and disconnect it once more.",
+        Help = "Docker 29 drops a network when a start fails, and a rejoin can lose one. The container runs without "
+            + "it. The command connects it with its aliases and addresses. If those had not been saved, create the "
+            + "container again. If you disconnected it on purpose while the daemon was down, connect and disconnect "
+            + "it once more.",
     };
 
     public static readonly ProblemType<(string container, string network)> NetworkSettingsLost = new(
         NetworkLost,
-        "container {container} has lost network {network} with any aliases and fixed address, as happens on Docker 29 "
-            + "when a start fails",
+        "container {container} has lost network {network} with any aliases and fixed address",
         Remedy.Steps("create the container again, for example with 'docker compose up -d --force-recreate'"));
 
     public static readonly ProblemType<string> PortsClosed = new(

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MeshNet.Lab.Tests.Nat;
 
 namespace MeshNet.Lab.Tests.Edges;
@@ -85,6 +86,7 @@ public sealed class EdgeRestoreTests(EdgeSites sites) : EdgeTest(sites)
         await OtherDaemons("start");
         await Says(Restored, "status", "has joined under a new id");
         await Says(2, "status", $"run 'meshnet rejoin' on {host.Name}");
+        await Eventually.Becomes("no other problem", Problems, codes => codes == "rejoin-pending", NatLab.Timeout);
         await Serves(443, "site");
         await Task.WhenAll(Nat.Fetches(2, "c2", "site"), Nat.Fetches(2, "c2", "labelled"));
         Assert.Equal(process, (await ProcessOfSite()).Output);
@@ -99,6 +101,12 @@ public sealed class EdgeRestoreTests(EdgeSites sites) : EdgeTest(sites)
             NatLab.Timeout)));
 
         Task<CommandResult> ProcessOfSite() => host.Docker("inspect", "-f", "{{.State.Pid}}", "site");
+
+        async Task<string> Problems()
+        {
+            JsonArray problems = JsonNode.Parse(await Nat[2].AskMesh("status"))!["ProblemDetails"]!.AsArray();
+            return string.Join(' ', problems.Select(problem => $"{problem!["Code"]}"));
+        }
     }
 
     private Task OtherDaemons(string script) =>
