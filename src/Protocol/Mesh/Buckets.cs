@@ -24,6 +24,9 @@ public static class Buckets
     /// <summary>A removed network's name → its automatic subnets.</summary>
     public const string FormerSubnet = "former-subnet";
 
+    /// <summary>A network's name → this host's copies of data on it that have no container.</summary>
+    public const string RemovedCopies = "removed-copies";
+
     /// <summary>Space, unit → its state (R4).</summary>
     public const string Address = "address";
 

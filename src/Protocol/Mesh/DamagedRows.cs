@@ -54,6 +54,7 @@ internal sealed class DamagedRows(ReadBucket read, Outbox outbox)
         Buckets.Binding => NetworkBinding.Decode("", value),
         Buckets.Pool => ProvisionalPool.Decode(new WireReader(key).Network(), value),
         Buckets.FormerSubnet => FormerSubnet.Decode(value),
+        Buckets.RemovedCopies => NetworkUse.Decode(value),
         Buckets.Mirror => new WireReader(key).Network(),
         Buckets.Address => (AddressRows.ReadKey(key), AddressRows.ReadValue(value)),
         Buckets.Endpoint => OwnEndpoint.Decode(new WireReader(key).Endpoint(), value),

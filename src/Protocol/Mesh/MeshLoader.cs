@@ -110,6 +110,11 @@ public static class MeshLoader
             pools.Former.Load(key, value);
         }
 
+        foreach ((byte[] key, byte[] value) in read(Buckets.RemovedCopies))
+        {
+            networks.Uses.Removed.Load(key, value);
+        }
+
         foreach ((byte[] key, _) in read(Buckets.Mirror))
         {
             WireReader reader = new(key);

@@ -16,6 +16,8 @@ public sealed class OwnUses(MeshContext context)
     private ImmutableSortedDictionary<NetworkId, NetworkView?> _withRemoved =
         ImmutableSortedDictionary<NetworkId, NetworkView?>.Empty;
 
+    public RemovedCopies Removed { get; } = new(context);
+
     /// <summary>What this host has published.</summary>
     public static NetworkUse Of(MeshContext context, NetworkId network) =>
         context.Journal.Value(RecordKey.NetworkUse(network)) is { } last ? NetworkUse.Decode(last) : s_none;
@@ -24,7 +26,7 @@ public sealed class OwnUses(MeshContext context)
 
     public void Claim(NetworkId network)
     {
-        NetworkUse own = Of(context, network);
+        NetworkUse own = WithRemoved(network);
         if (IsClaimed(network) || !own.HasContainers)
         {
             _claims = _claims.SetItem(network, context.Now + context.Settings.RequestTimeout);
@@ -41,7 +43,7 @@ public sealed class OwnUses(MeshContext context)
         }
 
         _claims = _claims.Remove(network);
-        Publish(network, s_none with { Services = Of(context, network).Services });
+        Publish(network, s_none with { Services = WithRemoved(network).Services });
         return true;
     }
 
@@ -55,7 +57,7 @@ public sealed class OwnUses(MeshContext context)
         {
             NetworkUse use = report.Uses.GetValueOrDefault(network, s_none);
             ServiceHistory history = new(context, context.Table.Network(network));
-            Publish(network, use.WithServices(history.Next(Of(context, network).Services, use.Services, report)));
+            Publish(network, use.WithServices(history.Next(WithRemoved(network).Services, use.Services, report)));
         }
     }
 
@@ -69,6 +71,11 @@ public sealed class OwnUses(MeshContext context)
             }
         }
 
+        foreach (NetworkView network in Removed.Networks.Where(network => !_withRemoved.ContainsKey(network.Id)))
+        {
+            Publish(network.Id, WithRemoved(network.Id));
+        }
+
         foreach ((NetworkId id, NetworkView? last) in _withRemoved)
         {
             NetworkView? network = context.Table.Network(id);
@@ -80,8 +87,17 @@ public sealed class OwnUses(MeshContext context)
         }
     }
 
+    /// <summary>What this host has published, and the copies from an earlier network of that name.</summary>
+    private NetworkUse WithRemoved(NetworkId network)
+    {
+        NetworkUse own = Of(context, network);
+        IEnumerable<string> titles = own.Services.Select(service => service.Title);
+        return own.WithServices(own.Services.Concat(Removed.Of(network).ExceptBy(titles, service => service.Title)));
+    }
+
     private void Publish(NetworkId network, NetworkUse use)
     {
+        Removed.Note(network, use.Services);
         _withRemoved = use.Services.Any(service => service.IsRemoved)
             ? _withRemoved.SetItem(network, context.Table.Network(network))
             : _withRemoved.Remove(network);

@@ -36,15 +36,16 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
         IEnumerable<ComposeService> removed =
             from service in former
             where !titles.Contains(service.Title)
-            let path = report.DeletedData.Contains(service.DataPath) ? "" : service.DataPath
-            select service with { IsRemoved = true, DataPath = path };
+            let wasOneOfSeveral = service.IsRemoved || IsOneOfSeveralCopies(service)
+            let isCopy = wasOneOfSeveral && !report.DeletedData.Contains(service.DataPath)
+            select service with { IsRemoved = true, DataPath = isCopy ? service.DataPath : "" };
         return Needed([.. present, .. removed]);
     }
 
     /// <summary>Leaves out the removed services whose clients cannot reach other data under their names.</summary>
     public IEnumerable<ComposeService> Needed(ValueArray<ComposeService> own) =>
         own.Where(service => !service.IsRemoved
-            || (network is { Closing: false } && (IsOneOfSeveralCopies(service) || IsNameContested(service, own))));
+            || (network is { Closing: false } && (service.IsCopy || IsNameContested(service, own))));
 
     private ulong NextAge()
     {
@@ -60,8 +61,9 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
     }
 
     /// <summary>The only copy ends with its containers, so that a service can move to another host.</summary>
-    private bool IsOneOfSeveralCopies(ComposeService service) =>
-        service.IsCopy && OthersOn(network!).Any(other => other.IsCopy && other.Title == service.Title);
+    private bool IsOneOfSeveralCopies(ComposeService service) => service.IsCopy
+        && network is not null
+        && OthersOn(network).Any(other => other.IsCopy && other.Title == service.Title);
 
     /// <summary>
     /// The rest of its project would reach another project's service of that name. One on this host does not count,

@@ -10,7 +10,7 @@ public sealed class Removed_services
     private static readonly ComposeService s_wiki = new("wiki", "db", "");
 
     private readonly StateMachineCluster _cluster = new(3);
-    private readonly NetworkId _demo;
+    private NetworkId _demo;
 
     public Removed_services()
     {
@@ -86,7 +86,7 @@ public sealed class Removed_services
     }
 
     [Fact]
-    public void Removed_copies_do_not_keep_a_network_and_end_with_it()
+    public void Removed_copies_do_not_keep_a_network_and_pass_to_the_next_of_its_name()
     {
         Report(0, s_db);
         Report(1, s_db);
@@ -98,6 +98,21 @@ public sealed class Removed_services
         _cluster.Pass(TimeSpan.FromSeconds(1));
 
         Assert.Empty(_cluster.Machine(2).View.Networks.GetValueOrDefault(_demo)?.Uses.Keys ?? []);
+
+        for (int host = 0; host < 3; host++)
+        {
+            _cluster.Ask<Acknowledged>(host, new UnbindNetwork($"engine-{host}-demo"));
+        }
+
+        _cluster.Stop(0);
+        _cluster.Start(Id(0));
+        _demo = _cluster.MakeNetwork(1, "demo");
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        Report(1, s_db);
+        Assert.Equal(0, CopyFor(client: 2, running: 1));
+
+        Report(0, s_db);
+        Assert.Equal(0, CopyFor(client: 2, running: 1));
     }
 
     [Theory]
