@@ -219,7 +219,7 @@ print_full_host() {
   say $'\n'"Starts and connections are ratios to an empty host with Docker's bridge and -p."$'\n'
   for host in $(filled_hosts); do
     if [[ ${shape_of[host]} = bridge || ${program_of[host]} != "$native" ]]; then continue; fi
-    aim "${headings[host]}: idle daemon against dockerd" "idle $1 $host" "engine $1 $host" '<= 2'
+    aim "${headings[host]}: idle daemon against dockerd" "idle $1 $host" "engine $1 $host" '<= 1.5'
     aim "${headings[host]}: a start among $1 against $small_size" "start $1 $host" "start $small_size $host" '<= 1.2'
     aim "${headings[host]}: a boot against the bridge's" "boot $1 $host" "boot $1 2" '<= 1.3'
   done
