@@ -16,20 +16,26 @@ namespace MeshNet.Docker.Import.Bridges;
 /// <summary>Takes one <see cref="HostSurvey"/>.</summary>
 internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon)
 {
-    /// <summary>For each container's connections, the kernel walks those of the whole machine.</summary>
-    private const int ContainersAtOnce = 16;
-
     private static readonly CgroupProcesses s_processes = new(new(), TimeProvider.System);
+
+    private ImmutableArray<PublishedRow>? _published;
 
     public async Task<HostSurvey> SurveyAsync(CancellationToken cancellation)
     {
         EngineDescription description = await engine.DescribeAsync(cancellation);
         ImmutableArray<LocalNetwork> networks = [.. (await engine.ListNetworksAsync(cancellation)).Select(ToNetwork)];
-        Lazy<Task<ImmutableArray<PublishedRow>>> published = new(() => ReadPublishedAsync(cancellation));
         List<HostContainer> containers = [];
-        foreach (EngineContainer[] some in (await engine.ListContainersAsync(cancellation)).Chunk(ContainersAtOnce))
+        foreach (EngineContainer row in await engine.ListContainersAsync(cancellation))
         {
-            containers.AddRange((await Task.WhenAll(some.Select(ReadAsync))).OfType<HostContainer>());
+            if (await engine.InspectWholeAsync(row.Id, cancellation) is { } whole
+                && EngineRecords.From(whole) is { IsBeingRemoved: false } details)
+            {
+                containers.Add(ToContainer(details, AttachmentsOf(details, description, networks)) with
+                {
+                    Ports = await PortsOfAsync(details, cancellation),
+                    Contacts = [.. NamedBy(whole, networks).Union(GatewaysCalledBy(details, networks))],
+                });
+            }
         }
 
         return new(
@@ -43,16 +49,6 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
             FragileStore = HalfRemovedBridge.StoreIfPossible(description),
             Servers = ListeningSockets.Of(Environment.ProcessId, "tcp"),
         };
-
-        async Task<HostContainer?> ReadAsync(EngineContainer row) =>
-            await engine.InspectWholeAsync(row.Id, cancellation) is { } whole
-            && EngineRecords.From(whole) is { IsBeingRemoved: false } details
-                ? ToContainer(details, AttachmentsOf(details, description, networks)) with
-                {
-                    Ports = await PortsOfAsync(details, published),
-                    Contacts = [.. NamedBy(whole, networks).Union(GatewaysCalledBy(details, networks))],
-                }
-                : null;
     }
 
     public static LocalNetwork ToNetwork(EngineNetwork network)
@@ -80,13 +76,14 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
     }
 
     /// <summary>Docker lists no ports of a single-interface network, which the daemon publishes.</summary>
-    private static async Task<ImmutableArray<HostPort>> PortsOfAsync(
-        EngineContainerDetails details, Lazy<Task<ImmutableArray<PublishedRow>>> published)
+    private async Task<ImmutableArray<HostPort>> PortsOfAsync(
+        EngineContainerDetails details, CancellationToken cancellation)
     {
         IEnumerable<EnginePort> open = details.ListedPorts;
         if (details is { Running: true, ListedPorts.IsEmpty: true } && (details.PublishesAll || !details.Ports.IsEmpty))
         {
-            open = from row in await published.Value
+            _published ??= await ReadPublishedAsync(cancellation);
+            open = from row in _published.Value
                    where row.Container == details.Name
                    let host = IPEndPoint.Parse(row.Host)
                    select new EnginePort($"{row.Port}/{row.Protocol}", $"{host.Address}", $"{host.Port}");
