@@ -14,7 +14,7 @@ public static class StoreEraser
         Buckets.Pool, Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine,
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
         Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
-        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf,
+        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf, Buckets.RemovedCopies,
     ];
 
     /// <summary>What describes the machine and its containers, and so outlasts an id.</summary>
