@@ -35,7 +35,7 @@ public static class FailedServices
         return from one in all
                where !working.Contains((one.Network, NameComparer.Fold(one.Service)))
                group one by $"service {one.Service} in network {one.Network} has no healthy container" into same
-               let text = $"{same.Key}: {Printable.List([.. same.Select(one => one.Cause)])}"
+               let text = $"{same.Key}: {Printable.List([.. same.Select(one => one.Cause).Distinct()])}"
                select new Alert(same.Key, "", text) { IsExplained = same.All(one => one.IsExplained) };
 
         bool IsRestored(NodeId host) => view.RejoinedFrom(host) is not null

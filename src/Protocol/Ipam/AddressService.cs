@@ -377,7 +377,10 @@ public sealed class AddressService(
         else
         {
             string where = allocator.IsLimited ? $" in its range {string.Join(", ", allocator.Ranges)}" : "";
-            done(null, $"{title} has no free address{where}: {refusal ?? "another container took the last one"} ({_exhaustion.Describe(id, allocator)})");
+            string why = context.Former is { IsClone: false, Endpoints: null }
+                ? "this host's former id keeps its addresses until you run 'meshnet rejoin' here"
+                : refusal ?? "another container took the last one";
+            done(null, $"{title} has no free address{where}: {why} ({_exhaustion.Describe(id, allocator)})");
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class Exhaustion(MeshContext context)
 {
     public string Describe(NetworkId id, AddressAllocator allocator)
     {
-        EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values ?? []];
+        EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values.DistinctBy(one => one.Address) ?? []];
         SortedSet<uint> known = [.. endpoints.Select(endpoint => endpoint.Address)];
         int starting = allocator.States.Count(pair =>
             pair.Value.Phase == AddressPhase.Reserved || (pair.Value.Phase == AddressPhase.Bound && !known.Contains(pair.Key)));

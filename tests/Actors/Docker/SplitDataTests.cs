@@ -78,6 +78,19 @@ public sealed class SplitDataTests : EngineTestKit
     }
 
     [Fact]
+    public void A_restored_host_and_its_former_id_are_one_copy()
+    {
+        Put(Front, '1', Mesh.Self, "shop/db");
+        Put(Front, '2', Mesh.Other, "shop/db", isDead: true);
+        Assert.Single(Splits);
+
+        AttributesRecord restored = new(Mesh.NoText.Add(RejoinedHosts.InPlace, $"{Mesh.Other}"));
+        View = View with { Attributes = View.Attributes.SetItem(Mesh.Self, restored) };
+
+        Assert.Empty(Splits);
+    }
+
+    [Fact]
     public void The_label_needs_no_mesh_network_but_a_valid_value()
     {
         EngineContainerDetails container = Mesh.Details('c', "cache");

@@ -108,14 +108,14 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(first, await Resolve(Node3, "far", "db"));
 
         await Run(Node1, "down");
-        await StatusHas("docker-node1 (no container, but the volume shop_kept), docker-node2");
+        await StatusHas("docker-node1 (only the volume shop_kept, so its clients get no answer), docker-node2");
         Assert.Empty(await Resolve(Node3, "far", "db"));
         first = await Up(Node1);
         await Eventually.Becomes("the far client is back", () => Resolve(Node3, "far", "db"), text => text == first);
 
         await Run(Node2, "stop");
         _ = (await Node2.Docker("container", "prune", "-f")).Output;
-        await StatusHas("docker-node1, docker-node2 (no container, but the volume shop_kept)");
+        await StatusHas("docker-node1, docker-node2 (only the volume shop_kept");
         Assert.Empty(await Resolve(Node2, "near", "db"));
 
         _ = (await Node2.Docker("volume", "rm", "shop_kept")).Output;

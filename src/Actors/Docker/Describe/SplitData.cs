@@ -39,7 +39,7 @@ internal sealed class SplitData(ProblemReporter problems)
 
     public void Follow(MeshView view)
     {
-        bool hasChanged = false;
+        bool hasChanged = _marked.Count > 0 && !ReferenceEquals(view.Attributes, _view?.Attributes);
         foreach (NetworkId network in view.Networks.ChangedSince(_view?.Networks))
         {
             NetworkView? former = _view?.Networks.GetValueOrDefault(network);
@@ -61,16 +61,24 @@ internal sealed class SplitData(ProblemReporter problems)
     public void Clear() => problems.Clear();
 
     /// <returns>False if it changes nothing.</returns>
-    private bool Put(NetworkId network, EndpointId id, EndpointView? endpoint) =>
-        endpoint?.Record.Labels.Has(ContainerLabels.LocalData) == true
-            ? _marked.TryAdd((network, id), endpoint)
-            : _marked.Remove((network, id));
+    private bool Put(NetworkId network, EndpointId id, EndpointView? endpoint)
+    {
+        if (endpoint?.Record.Labels.Has(ContainerLabels.LocalData) != true)
+        {
+            return _marked.Remove((network, id));
+        }
+
+        _marked[(network, id)] = endpoint;
+        return true;
+    }
 
     private IEnumerable<Problem> Find(MeshView view) =>
         from marked in _marked
         group marked.Value by (marked.Key.Network, Service: DataCopies.ServiceOf(marked.Value)) into onNetwork
         let network = view.Networks[onNetwork.Key.Network]
-        let copies = DataCopies.HostsOf(network, onNetwork)
+
+        // A restored host's former id has its own problem, and its data is no second copy.
+        let copies = DataCopies.HostsOf(network, onNetwork).Where(host => view.RejoinedFrom(host) is null).ToArray()
         where copies.Length > 1
         from host in copies
         group Describe(view, network, host, onNetwork.Key.Service) by onNetwork.Key.Service into hosts
@@ -84,8 +92,8 @@ internal sealed class SplitData(ProblemReporter problems)
         return removed?.DataPath.Split('/') switch
         {
             null => name,
-            [.., "volumes", var volume, "_data"] => $"{name} (no container, but the volume {volume})",
-            _ => $"{name} (no container, but the directory {removed.DataPath})",
+            [.., "volumes", var volume, "_data"] => $"{name} (only the volume {volume}, so its clients get no answer)",
+            _ => $"{name} (only the directory {removed.DataPath}, so its clients get no answer)",
         };
     }
 }
