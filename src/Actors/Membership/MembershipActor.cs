@@ -112,6 +112,7 @@ public sealed class MembershipActor : TransportReceiver, IWithTimers, IAnswersPr
                 case SwimEffect.ViewChanged changed:
                     _problems.Report(changed.View.Problems
                         .Concat(MemberProblems.OfSilent(changed.View))
+                        .Concat(MemberProblems.OfIndirect(changed.View))
                         .Concat(MemberProblems.OfQuarantined(changed.View)));
                     Context.System.EventStream.Publish(changed.View);
                     break;

@@ -80,6 +80,9 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     /// <summary>Members whose underlay address another has proved to hold (R22), until they announce a new one.</summary>
     public ImmutableSortedSet<NodeId> Displaced { get; init; } = [];
 
+    /// <summary>Members whose last few acks all came through another member.</summary>
+    public ImmutableSortedSet<NodeId> Indirect { get; init; } = [];
+
     /// <summary>Whether this run of the daemon has announced itself under its id.</summary>
     public IdentityState Identity { get; init; }
 

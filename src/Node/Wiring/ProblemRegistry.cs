@@ -31,7 +31,8 @@ public static class ProblemRegistry
         new("Host and mesh",
         [
             MeshProblems.NotInMesh, MeshProblems.Quarantined, MeshProblems.Removed, MeshProblems.StoreUnwritable, MeshProblems.RecordUnreadable, MeshProblems.RowDropped,
-            MemberProblems.Unreachable, MemberProblems.Cloned, MemberProblems.PeerQuarantined, MemberProblems.MeshFull,
+            MemberProblems.Unreachable, MemberProblems.PathBlocked, MemberProblems.Cloned,
+            MemberProblems.PeerQuarantined, MemberProblems.MeshFull,
             EpochProblems.RemovalPending, EpochProblems.NoVoters, EpochProblems.HostRemoved,
             EpochProblems.AssertedOff, EpochProblems.RemovalUndecided, MeshProblems.LeaveUnfinished,
             MeshProblems.RejoinPending,

@@ -36,6 +36,17 @@ public static class MemberProblems
         HasOwnEvent = true,
     };
 
+    public static readonly ProblemType<string> PathBlocked = new(
+        "path-blocked",
+        Severity.Warning,
+        "this host reaches {hosts} only through other hosts' gossip, so containers there may be unreachable from here",
+        Remedy.Inspect("meshnet doctor"))
+    {
+        Delay = TimeSpan.FromSeconds(3),
+        Help = "A firewall or a missing route drops the packets between two hosts that both work. `meshnet trace` "
+            + "between two of their containers shows where.",
+    };
+
     public static readonly ProblemType<string> Cloned = new(
         "host-cloned", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
@@ -65,6 +76,16 @@ public static class MemberProblems
         from member in view.Members.Values
         where member is { IsQuarantined: true, Status: MemberStatus.Alive } && member.Id != view.Self
         select PeerQuarantined.Raise(member.Name, (member.Name, $"{member.Address}"));
+
+    /// <summary>Only between open hosts: the path prober watches the tunnels of a host behind NAT.</summary>
+    public static IEnumerable<Problem> OfIndirect(MembershipView view)
+    {
+        string[] hosts = [.. view.Indirect.Where(IsOpen).Select(id => view.Members[id].Name)];
+        return hosts.Length > 0 && IsOpen(view.Self) ? [PathBlocked.Raise("", Printable.List(hosts))] : [];
+
+        bool IsOpen(NodeId id) =>
+            view.Members.GetValueOrDefault(id) is { Status: MemberStatus.Alive, IsOutboundOnly: false };
+    }
 
     /// <summary>A clone sends no probes, so its view of reachability means nothing. Without an open host, the silence of other sites means nothing either.</summary>
     public static IEnumerable<Problem> OfSilent(MembershipView view)

@@ -5,17 +5,20 @@ internal sealed class ProbeRoundTrips(SwimContext context)
 {
     private const int SentMax = 64;
 
+    /// <summary>So many indirect acks in a row are a blocked path, and no longer packet loss.</summary>
+    private const int IndirectAcksMin = 5;
+
     /// <summary>A member that answers later than this is overloaded, not far away.</summary>
     private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(1.5);
 
     private readonly List<(uint Sequence, NodeId Target, TimeSpan At)> _sent = [];
     private readonly SortedDictionary<NodeId, (TimeSpan Last, TimeSpan Before)> _samples = [];
 
-    /// <summary>The members that last answered only through another, so their samples are out of date.</summary>
-    private readonly HashSet<NodeId> _indirect = [];
+    /// <summary>How often in a row a member has answered only through another. Its samples are out of date.</summary>
+    private readonly SortedDictionary<NodeId, int> _indirect = [];
 
     public ImmutableSortedDictionary<NodeId, TimeSpan> All => _samples
-        .Where(member => !_indirect.Contains(member.Key))
+        .Where(member => !_indirect.ContainsKey(member.Key))
         .ToImmutableSortedDictionary(member => member.Key, member => Estimate(member.Value));
 
     /// <summary>Twice the round trip, which leaves room for jitter. A relayed path is not known to be short until it was measured.</summary>
@@ -49,19 +52,34 @@ internal sealed class ProbeRoundTrips(SwimContext context)
 
         TimeSpan sample = context.Now - _sent[index].At;
         _sent.RemoveAt(index);
-        _indirect.Remove(from);
+        EndIndirect(from);
         if (sample <= RoundTripMax)
         {
             _samples[from] = (sample, _samples.TryGetValue(from, out (TimeSpan Last, TimeSpan) former) ? former.Last : sample);
         }
     }
 
-    public void AnsweredIndirectly(NodeId member) => _indirect.Add(member);
+    public void AnsweredIndirectly(NodeId member)
+    {
+        _indirect[member] = _indirect.GetValueOrDefault(member) + 1;
+        if (_indirect[member] == IndirectAcksMin)
+        {
+            context.Table.Annotate(view => view with { Indirect = view.Indirect.Add(member) });
+        }
+    }
 
     public void Forget(NodeId member)
     {
         _samples.Remove(member);
-        _indirect.Remove(member);
+        EndIndirect(member);
+    }
+
+    private void EndIndirect(NodeId member)
+    {
+        if (_indirect.Remove(member, out int acks) && acks >= IndirectAcksMin)
+        {
+            context.Table.Annotate(view => view with { Indirect = view.Indirect.Remove(member) });
+        }
     }
 
     /// <summary>The smaller of two, because the ack of a repeated probe looks slow.</summary>

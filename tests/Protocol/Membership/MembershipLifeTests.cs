@@ -193,7 +193,7 @@ public sealed class MembershipLifeTests
     }
 
     [Fact]
-    public void A_member_that_answers_only_through_others_has_no_round_trip()
+    public void A_member_that_answers_only_through_others_has_no_round_trip_and_is_a_problem()
     {
         SwimCluster cluster = SwimCluster.Formed(1, 3);
         (SwimNode one, SwimNode other) = (cluster.Nodes[0], cluster.Nodes[1]);
@@ -201,9 +201,12 @@ public sealed class MembershipLifeTests
 
         cluster.Cut = (from, to) => from == one && to == other;
         Assert.True(cluster.RunUntil(() => !HasRoundTrip(), TimeSpan.FromSeconds(5)));
+        Assert.Empty(MemberProblems.OfIndirect(one.View));
+        Assert.True(cluster.RunUntil(() => MemberProblems.OfIndirect(one.View).Any(), TimeSpan.FromSeconds(20)));
 
         cluster.Cut = (_, _) => false;
         Assert.True(cluster.RunUntil(HasRoundTrip, TimeSpan.FromSeconds(5)));
+        Assert.Empty(MemberProblems.OfIndirect(one.View));
 
         bool HasRoundTrip() => one.Swim.RoundTrips.Members.ContainsKey(other.Id);
     }
