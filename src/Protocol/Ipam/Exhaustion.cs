@@ -7,7 +7,8 @@ internal sealed class Exhaustion(MeshContext context)
 {
     public string Describe(NetworkId id, AddressAllocator allocator)
     {
-        EndpointView[] endpoints = [.. context.Table.Network(id)?.Endpoints.Values.DistinctBy(one => one.Address) ?? []];
+        IEnumerable<EndpointView> records = context.Table.Network(id)?.Endpoints.Values ?? [];
+        EndpointView[] endpoints = [.. records.DistinctBy(endpoint => endpoint.Address)];
         SortedSet<uint> known = [.. endpoints.Select(endpoint => endpoint.Address)];
         int starting = allocator.States.Count(pair =>
             pair.Value.Phase == AddressPhase.Reserved || (pair.Value.Phase == AddressPhase.Bound && !known.Contains(pair.Key)));
