@@ -25,21 +25,19 @@ public static class ListeningSockets
     }
 
     public static ImmutableArray<IPEndPoint> Of(NetworkNamespace inside, string protocol) =>
-        inside.Run(() => (protocol == "tcp" ? TcpListeners.TryList() : null) ?? ReadProc(protocol));
+        inside.Run<ImmutableArray<IPEndPoint>>(() =>
+            protocol == "tcp" && TcpSockets.TryList(onlyListeners: true) is { } listeners
+                ? [.. listeners.Select(one => one.Own)]
+                : [.. TablesOf(protocol).SelectMany(file => Parse(File.ReadLines(file), protocol))]);
 
     /// <summary>The servers that a process's namespace has opened TCP connections to, or had a moment ago.</summary>
     /// <exception cref="IOException">The process has ended meanwhile.</exception>
     public static IPEndPoint[] CalledBy(int processId)
     {
-        string[] files = [$"/proc/{processId}/net/tcp", $"/proc/{processId}/net/tcp6"];
-        string[][] rows =
-        [
-            .. files.Where(File.Exists).SelectMany(File.ReadLines)
-                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(row => row.Length > 3),
-        ];
-        HashSet<int?> served = [.. rows.Where(row => row[3] == Listening).Select(row => EndPointOf(row[1])?.Port)];
-        IEnumerable<string[]> outbound = rows.Where(row => !served.Contains(EndPointOf(row[1])?.Port));
-        return [.. outbound.Select(row => EndPointOf(row[2])).OfType<IPEndPoint>().Distinct()];
+        using NetworkNamespace inside = NetworkNamespace.OpenOfProcess(processId);
+        ImmutableArray<TcpSocket> all = inside.Run(() => TcpSockets.TryList(onlyListeners: false) ?? ReadTcpTables());
+        HashSet<int> served = [.. all.Where(one => one.IsListening).Select(one => one.Own.Port)];
+        return [.. all.Where(one => !served.Contains(one.Own.Port)).Select(one => one.Peer).Distinct()];
     }
 
     /// <summary>Says why clients cannot reach any of some ports, and where the container listens instead.</summary>
@@ -77,11 +75,19 @@ public static class ListeningSockets
     /// <summary>False for the sockets that Docker and MeshNet open in a container for DNS.</summary>
     public static bool IsServer(IPEndPoint socket) => socket.Address.GetAddressBytes() is not [127, 0, 0, 11 or 12];
 
-    private static ImmutableArray<IPEndPoint> ReadProc(string protocol)
-    {
-        string[] files = [$"/proc/thread-self/net/{protocol}", $"/proc/thread-self/net/{protocol}6"];
-        return [.. files.Where(File.Exists).SelectMany(file => Parse(File.ReadLines(file), protocol))];
-    }
+    private static IEnumerable<string> TablesOf(string protocol) =>
+        new[] { $"/proc/thread-self/net/{protocol}", $"/proc/thread-self/net/{protocol}6" }.Where(File.Exists);
+
+    private static ImmutableArray<TcpSocket> ReadTcpTables() =>
+    [
+        .. from line in TablesOf("tcp").SelectMany(File.ReadLines)
+           let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+           where row.Length > 3
+           let own = EndPointOf(row[1])
+           let peer = EndPointOf(row[2])
+           where own is not null && peer is not null
+           select new TcpSocket(own, peer, row[3] == Listening),
+    ];
 
     /// <summary>The kernel lists TCP's listeners before the connections, which may be many.</summary>
     internal static IEnumerable<IPEndPoint> Parse(IEnumerable<string> lines, string protocol)

@@ -36,7 +36,7 @@ public sealed class ListeningSocketsFuzzTests
     }
 
     private static IPEndPoint? Read(byte[] payload) =>
-        TcpListeners.TryRead(new(new() { Type = 20 }, payload), out IPEndPoint? listener) ? listener : null;
+        TcpSockets.TryRead(new(new() { Type = 20 }, payload), out TcpSocket? listener) ? listener.Own : null;
 
     private static string Parse(byte[] text) =>
         string.Join(' ', ListeningSockets.Parse(Encoding.ASCII.GetString(text).Split('\n'), "tcp"));
