@@ -180,14 +180,16 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
 
     private void Join(MeshActors mesh, JoinSandbox join)
     {
-        if (Context.GetChildren().Count() >= _options.JoinsMax)
+        int underWay = Context.GetChildren().Count();
+        if (underWay >= _options.JoinsMax)
         {
             Sender.Tell(new Refused($"{_options.JoinsMax} containers are already joining networks on this host: try again", RefusalCode.Unavailable));
             return;
         }
         IActorRef caller = Sender;
+        PluginOptions options = _options.Behind(underWay);
         Context.ActorOf(PropsFactory.Create(
-            () => new JoinRequestActor(mesh, _engine, _processes, _options, join, caller)));
+            () => new JoinRequestActor(mesh, _engine, _processes, options, join, caller)));
     }
 
     private void Create(MeshActors mesh, RequestPool request)

@@ -3,6 +3,11 @@ namespace MeshNet.Actors.Plugin;
 /// <summary>How the plugin answers Docker.</summary>
 public sealed record PluginOptions
 {
+    /// <summary>A call that queues behind others, as in a boot, waits this many timeouts at most.</summary>
+    public const int TimeoutsMax = 6;
+
+    private const int RequestsPerTimeout = 10;
+
     /// <summary>
     /// <c>gateway = meshnet</c>: plugin containers use MeshNet's gateway bridge for egress instead of docker_gwbridge. Saves about 100 ms per start, but Docker does not
     /// see the published ports.
@@ -29,4 +34,8 @@ public sealed record PluginOptions
 
     /// <summary>How many calls wait while the daemon starts.</summary>
     public int WaitingMax { get; init; } = 1024;
+
+    /// <summary>For a request that shares each actor's time with so many others.</summary>
+    public PluginOptions Behind(int requests) =>
+        this with { Timeout = Timeout * Math.Min(1 + (requests / RequestsPerTimeout), TimeoutsMax) };
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using MeshNet.Actors.Plugin;
 
 namespace MeshNet.Docker.Plugin;
 
@@ -7,9 +8,6 @@ namespace MeshNet.Docker.Plugin;
 /// <param name="timeout">How long a call waits while none succeeds. dockerd itself would wait forever.</param>
 public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCalls
 {
-    /// <summary>In a boot, a call queues behind hundreds. While those succeed, it waits this many timeouts.</summary>
-    private const int TimeoutsMax = 6;
-
     /// <summary>How long past the timeout a late reply is still awaited. A pool granted even later expires by itself.</summary>
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(1);
 
@@ -18,14 +16,15 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCal
     public async Task<T> AskAsync<T>(object question, CancellationToken cancellationToken)
         where T : class
     {
-        Task<object> answering =
-            plugin.Ask<object>(question, (timeout * TimeoutsMax) + Lateness, CancellationToken.None);
+        TimeSpan longest = (timeout * PluginOptions.TimeoutsMax) + Lateness;
+        Task<object> answering = plugin.Ask<object>(question, longest, CancellationToken.None);
         object? answer = null;
         for (int timeouts = 1; answer is null; timeouts++)
         {
             long successes = Interlocked.Read(ref _successes);
             answer = await WaitAsync(answering, cancellationToken);
-            if (answer is null && (timeouts == TimeoutsMax || successes == Interlocked.Read(ref _successes)))
+            bool isStalled = successes == Interlocked.Read(ref _successes);
+            if (answer is null && (timeouts == PluginOptions.TimeoutsMax || isStalled))
             {
                 ReleaseLatePool(answering);
                 string what = $"{question.GetType().Name} within {(timeout * timeouts).TotalSeconds:0.#} s";

@@ -175,6 +175,23 @@ public sealed class PluginJoinTests : PluginTestKit
     }
 
     [Fact]
+    public void In_a_boot_the_joins_that_queue_behind_others_wait_longer()
+    {
+        MakeInside();
+        Answers[typeof(PrepareLink)] = _ => null;
+        for (int join = 0; join < 100; join++)
+        {
+            Ask(Join);
+        }
+
+        Advance(TimeSpan.FromMinutes(1));
+
+        string[] reasons = [.. Enumerable.Range(0, 100).Select(_ => ExpectMsg<Refused>().Reason)];
+        Assert.Equal(10, reasons.Count(reason => reason.Contains("within 9 s", StringComparison.Ordinal)));
+        Assert.Equal(50, reasons.Count(reason => reason.Contains("within 54 s", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void A_join_that_docker_repeats_meets_the_same_answer()
     {
         MakeInside();
