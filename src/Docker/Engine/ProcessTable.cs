@@ -7,13 +7,13 @@ namespace MeshNet.Docker.Engine;
 /// <param name="root">"/proc", or a substitute directory in tests.</param>
 public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
 {
-    /// <summary>The directory of one process of each container, so that all processes are read only after a container has come or gone.</summary>
-    private volatile Dictionary<string, string> _known = [];
+    /// <summary>One process of each container, so that all are read only after a container has come or gone.</summary>
+    private volatile Dictionary<string, Witness> _known = [];
 
     public IReadOnlySet<string> FindRunning(IReadOnlyCollection<string> containerIds)
     {
-        Dictionary<string, string> known = _known;
-        if (!containerIds.All(id => known.TryGetValue(id, out string? process) && CgroupsOf(process).Contains(id, StringComparison.Ordinal)))
+        Dictionary<string, Witness> known = _known;
+        if (!containerIds.All(id => known.GetValueOrDefault(id) is { IsAlive: true }))
         {
             _known = known = Scan();
         }
@@ -21,18 +21,31 @@ public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
         return containerIds.Where(known.ContainsKey).ToHashSet(StringComparer.Ordinal);
     }
 
-    private Dictionary<string, string> Scan()
+    private Dictionary<string, Witness> Scan()
     {
-        Dictionary<string, string> found = new(StringComparer.Ordinal);
+        Dictionary<string, Witness> found = new(StringComparer.Ordinal);
         foreach (string process in Directory.EnumerateDirectories(root).Where(path => Path.GetFileName(path).All(char.IsAsciiDigit)))
         {
-            foreach (Match id in ContainerId().Matches(CgroupsOf(process)))
+            foreach (Match id in ContainerId().Matches(CgroupsOf(process)).Where(id => !found.ContainsKey(id.Value)))
             {
-                found.TryAdd(id.Value, process);
+                found[id.Value] = new(process, MountsOf(process));
             }
         }
 
         return found;
+    }
+
+    /// <returns>Null if the process has exited.</returns>
+    private static string? MountsOf(string process)
+    {
+        try
+        {
+            return new FileInfo(Path.Combine(process, "ns", "mnt")).LinkTarget;
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     private static string CgroupsOf(string process)
@@ -50,4 +63,10 @@ public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
 
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex ContainerId();
+
+    /// <param name="Mounts">Its mount namespace, which is cheaper to read than its cgroups.</param>
+    private sealed record Witness(string Process, string? Mounts)
+    {
+        public bool IsAlive => Mounts is not null && MountsOf(Process) == Mounts;
+    }
 }

@@ -20,9 +20,9 @@ public sealed class BridgeKernel(GatewayHost host) : IBridgeKernel
     public static Block? SubnetOf(RoutingNetlink netlink, string name)
     {
         ArgumentNullException.ThrowIfNull(netlink);
-        return netlink.Links.List().FirstOrDefault(link => link.Name == name) is { Kind: "bridge" } bridge
-            && netlink.Addresses.List().FirstOrDefault(address =>
-                address.LinkIndex == bridge.Index && address.Address.AddressFamily == AddressFamily.InterNetwork) is { } own
+        return netlink.Links.ListOfKind("bridge").FirstOrDefault(link => link.Name == name) is { } bridge
+            && netlink.Addresses.ListOf(bridge.Index)
+                .FirstOrDefault(address => address.Address.AddressFamily == AddressFamily.InterNetwork) is { } own
             ? Block.Containing(Ipv4.ToUnit(own.Address), (byte)own.PrefixLength)
             : null;
     }

@@ -45,7 +45,7 @@ internal sealed class SandboxReader(GatewayHost host) : ISandboxReader
             return links;
         }
 
-        using RoutingNetlink? inside = sandbox is null ? null : RoutingNetlink.Open(sandbox);
+        using RoutingNetlink? inside = sandbox is null || translated.Length == 1 ? null : RoutingNetlink.Open(sandbox);
         IPAddress?[] gateways = [.. (inside?.Routes.List() ?? []).Select(route => route.Gateway)];
         IEnumerable<ContainerLink> ports = translated.OrderByDescending(one => gateways.Contains(one.Inside.Gateway))
             .Select(one => new ContainerLink(one.Port.Index, one.Port.Name, IsIngress: false));

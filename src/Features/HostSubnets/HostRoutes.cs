@@ -3,6 +3,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Linux.Routes;
 using MeshNet.Linux.RtNetlink;
 
 namespace MeshNet.Features.HostSubnets;
@@ -40,12 +41,24 @@ public sealed class HostRoutes : IHostRoutes, ISubnetReserver
     private static HostSubnetsRecord List()
     {
         using RoutingNetlink netlink = RoutingNetlink.Open();
-        Dictionary<int, Link> links = netlink.Links.List().ToDictionary(link => link.Index);
+        Route[] candidates =
+        [
+            .. from route in netlink.Routes.ListAllTables()
+               let address = route.Destination.BaseAddress
+               where !route.IsDefault && !IPAddress.IsLoopback(address)
+               where !address.IsIPv6LinkLocal && !address.IsIPv6Multicast
+               select route,
+        ];
+
+        // Most links are containers' veths, which have no such route.
+        Dictionary<int, Link> links = candidates.Select(route => route.LinkIndex).OfType<int>()
+            .Distinct()
+            .Select(netlink.Links.Find)
+            .OfType<Link>()
+            .ToDictionary(link => link.Index);
         ILookup<AddressFamily, (IPNetwork Subnet, string Holder)> routes = (
-            from route in netlink.Routes.ListAllTables()
-            where !route.IsDefault && !OverlayNames.IsOurs(route, links)
-            let address = route.Destination.BaseAddress
-            where !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal && !address.IsIPv6Multicast
+            from route in candidates
+            where !OverlayNames.IsOurs(route, links)
             let link = route.LinkIndex is { } index ? links.GetValueOrDefault(index) : null
             select (route.Destination, link is null ? "a route" : $"interface {link.Name}")).ToLookup(route => route.Destination.BaseAddress.AddressFamily);
         return new([.. routes[AddressFamily.InterNetwork].Select(route => new TakenSubnet(Block.Of(route.Subnet), route.Holder))])

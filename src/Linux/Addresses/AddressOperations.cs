@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Tmds.Linux;
 using static MeshNet.Linux.Interop.NetlinkConstants;
 using static MeshNet.Linux.Interop.RouteConstants;
 
@@ -9,15 +10,22 @@ namespace MeshNet.Linux.Addresses;
 public sealed class AddressOperations(NetlinkSocket socket)
 {
     /// <summary>All addresses of the namespace, both families.</summary>
-    public IReadOnlyList<InterfaceAddress> List()
-    {
-        NetlinkWriter request = new();
-        using (request.Message(RTM_GETADDR, 0))
-        {
-            request.Structure(new AddressHeader());
-        }
+    public IReadOnlyList<InterfaceAddress> List() => List(new AddressHeader());
 
-        return socket.Dump<InterfaceAddress>(request, "list addresses", TryRead);
+    /// <summary>Leaves out IPv6, in which every container's veth has an address.</summary>
+    public IReadOnlyList<InterfaceAddress> ListIpv4() => List(new AddressHeader { Family = RoutingFamily.IPv4 });
+
+    /// <summary>The kernel filters, so other links cost nothing. Empty if there is no such link.</summary>
+    public IReadOnlyList<InterfaceAddress> ListOf(int link)
+    {
+        try
+        {
+            return List(new AddressHeader { LinkIndex = link });
+        }
+        catch (NetlinkException refusal) when (refusal.Errno == LibC.ENODEV)
+        {
+            return [];
+        }
     }
 
     /// <summary>Adds an address that is usable at once: IPv6 duplicate address detection is skipped, since the mesh has allocated it.</summary>
@@ -80,6 +88,17 @@ public sealed class AddressOperations(NetlinkSocket socket)
 
         address = new InterfaceAddress(header.LinkIndex, found, header.PrefixLength) { IsDynamic = (header.Flags & IFA_F_PERMANENT) == 0 };
         return true;
+    }
+
+    private List<InterfaceAddress> List(AddressHeader filter)
+    {
+        NetlinkWriter request = new();
+        using (request.Message(RTM_GETADDR, 0))
+        {
+            request.Structure(filter);
+        }
+
+        return socket.Dump<InterfaceAddress>(request, "list addresses", TryRead);
     }
 
     private void Execute(ushort type, int flags, InterfaceAddress? address, string operation)

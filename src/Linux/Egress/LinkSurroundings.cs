@@ -21,11 +21,7 @@ internal sealed record LinkSurroundings(ImmutableArray<SubnetAddress> Addresses,
     {
         int index = link.MasterIndex ?? link.Index;
         ImmutableArray<SubnetAddress> addresses =
-        [
-            .. host.Addresses.List()
-                .Where(own => own.LinkIndex == index)
-                .Select(own => new SubnetAddress(own.Address, own.PrefixLength)),
-        ];
+            [.. host.Addresses.ListOf(index).Select(own => new SubnetAddress(own.Address, own.PrefixLength))];
         return new(addresses, host.Links.Find(index)?.Mac);
     }
 

@@ -111,7 +111,7 @@ internal sealed class FlowCache(IHostNamespace host, string network)
     /// kernel has only clsact, which would briefly stall it.
     /// </summary>
     private Link? Underlay(OverlayPlan plan) =>
-        host.Netlink.Addresses.List().FirstOrDefault(own => own.Address.Equals(plan.Source)) is { } address
+        host.Netlink.Addresses.ListIpv4().FirstOrDefault(own => own.Address.Equals(plan.Source)) is { } address
         && host.Netlink.Links.Find(address.LinkIndex) is { Mac: not null, IsLoopback: false, Kind: not "dummy" } link
         && host.Namespace.Run(() => TcxHook.IsUsable(link.Index)) && !host.Netlink.Clsact.HasFilters(link.Index)
         && host.PeerRedirect.IsSafeFrom(link, host.Netlink.Links)

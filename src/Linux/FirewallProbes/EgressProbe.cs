@@ -122,8 +122,7 @@ public sealed class EgressProbe(GatewayHost host)
                 return default;
             }
 
-            bool isOnBridge =
-                host.Netlink.Addresses.List().Any(own => own.LinkIndex == bridge.Index && own.Address.Equals(gateway));
+            bool isOnBridge = host.Netlink.Addresses.ListOf(bridge.Index).Any(own => own.Address.Equals(gateway));
             return isOnBridge ? step(container.Namespace, gateway) : default;
         }
         catch (Exception gone) when (gone is (IOException or SocketException) and not NftablesException)

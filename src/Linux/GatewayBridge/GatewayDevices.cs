@@ -26,8 +26,8 @@ public sealed class GatewayDevices(GatewayHost host)
             return null;
         }
 
-        InterfaceAddress? address = host.Netlink.Addresses.List().FirstOrDefault(candidate =>
-            candidate.LinkIndex == bridge.Index && candidate.Address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork);
+        InterfaceAddress? address = host.Netlink.Addresses.ListOf(bridge.Index)
+            .FirstOrDefault(candidate => candidate.Address.AddressFamily == AddressFamily.InterNetwork);
         return address is null ? null : Block.Containing(Ipv4.ToUnit(address.Address), (byte)address.PrefixLength);
     }
 

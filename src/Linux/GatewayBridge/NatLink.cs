@@ -30,10 +30,10 @@ public sealed record NatLink(
 
     private static GatewayPlan PlanOf(GatewayHost host, Block subnet, Link port, NatEndpoint nat)
     {
-        // To list addresses, the kernel walks all links of the host.
-        IReadOnlyList<InterfaceAddress> addresses = nat.Ipv6Address is null ? [] : host.Netlink.Addresses.List();
-        InterfaceAddress? ipv6 = addresses.FirstOrDefault(own => own.LinkIndex == port.MasterIndex
-            && own.Address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false });
+        IReadOnlyList<InterfaceAddress> addresses =
+            nat.Ipv6Address is not null && port.MasterIndex is { } bridge ? host.Netlink.Addresses.ListOf(bridge) : [];
+        InterfaceAddress? ipv6 = addresses.FirstOrDefault(
+            own => own.Address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false });
         return new(subnet, ImmutableSortedDictionary<EndpointId, GatewayLease>.Empty)
         {
             Ipv6 = ipv6 is null

@@ -12,6 +12,9 @@ public sealed class HostNetwork(RoutingNetlink netlink)
 {
     private const int EthernetMtu = 1500;
 
+    /// <summary>Exists while that module is loaded. Without it, the kernel lists all links instead of bonds.</summary>
+    private const string BondingModule = "/proc/net/bonding";
+
     /// <summary>
     /// The addresses other hosts could send to: interface up, not a loopback or link-local address; in the kernel's order, but those on lo last. Routed fabrics put a
     /// host's address there.
@@ -22,7 +25,7 @@ public sealed class HostNetwork(RoutingNetlink netlink)
             [.. netlink.Addresses.List().Where(one => !IsLinkLocal(one.Address) && !IPAddress.IsLoopback(one.Address))];
 
         // Most links are containers' veths, which have no such address. A bond may be below any link.
-        bool hasBond = netlink.Links.ListOfKind("bond").Any();
+        bool hasBond = Directory.Exists(BondingModule) && netlink.Links.ListOfKind("bond").Any();
         IEnumerable<Link> candidates = hasBond
             ? netlink.Links.List()
             : addresses.Select(one => one.LinkIndex).Distinct().Select(netlink.Links.Find).OfType<Link>();

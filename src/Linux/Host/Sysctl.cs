@@ -31,6 +31,16 @@ public static class Sysctl
             return edits;
         });
 
-    private static string? Read(string name) =>
-        File.Exists($"{Root}/{name}") ? File.ReadAllText($"{Root}/{name}").Trim() : null;
+    /// <summary>One lookup only: each step of it searches the entries of all namespaces on the machine.</summary>
+    private static string? Read(string name)
+    {
+        try
+        {
+            return File.ReadAllText($"{Root}/{name}").Trim();
+        }
+        catch (IOException absent) when (absent is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
 }

@@ -111,19 +111,19 @@ public sealed class PlanDiffer
 
     private void EnsureAddresses()
     {
-        if (_plan.Links.All(link => link.Addresses.IsEmpty && link.PrunesAddress is null))
-        {
-            return;
-        }
-
-        ILookup<int, InterfaceAddress> present = _netlink.Addresses.List().ToLookup(address => address.LinkIndex);
         foreach ((int index, PlannedLink link) in _links)
         {
+            if (link.Addresses.IsEmpty && link.PrunesAddress is null)
+            {
+                continue;
+            }
+
+            IReadOnlyList<InterfaceAddress> present = _netlink.Addresses.ListOf(index);
             InterfaceAddress[] wanted =
                 [.. link.Addresses.Select(own => new InterfaceAddress(index, own.Address, own.PrefixLength))];
             InterfaceAddress[] stale =
             [
-                .. present[index].Except(wanted)
+                .. present.Except(wanted)
                     .Where(own => !own.Address.IsIPv6LinkLocal && link.PrunesAddress?.Invoke(own.Address) == true),
             ];
 
@@ -131,7 +131,7 @@ public sealed class PlanDiffer
             ILookup<bool, InterfaceAddress> byHasSubnet =
                 stale.ToLookup(own => own.PrefixLength < PlannedLink.Alone(own.Address).PrefixLength);
             Edit(byHasSubnet[true], _netlink.Addresses.Delete, $"removed from {link.Name} the address");
-            Edit(wanted.Except(present[index]), _netlink.Addresses.Add, $"gave {link.Name} the address");
+            Edit(wanted.Except(present), _netlink.Addresses.Add, $"gave {link.Name} the address");
             Edit(byHasSubnet[false], _netlink.Addresses.Delete, $"removed from {link.Name} the address");
         }
     }

@@ -89,7 +89,7 @@ public sealed class TransitLinks(OverlayHost host)
     public static bool CarriesIpv6(RoutingNetlink netlink, Link link)
     {
         ArgumentNullException.ThrowIfNull(netlink);
-        return netlink.Addresses.List().Any(own => own.LinkIndex == link.Index && TransitPlan.Ipv6Addresses.Contains(own.Address));
+        return netlink.Addresses.ListOf(link.Index).Any(own => TransitPlan.Ipv6Addresses.Contains(own.Address));
     }
 
     private static string NameOf(bool isTunnel) => isTunnel ? OverlayNames.TunnelTransit : OverlayNames.PlainTransit;

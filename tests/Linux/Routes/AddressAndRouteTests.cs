@@ -28,6 +28,9 @@ public sealed class AddressAndRouteTests : IDisposable
         Assert.Contains("inet6 fd00::2/64 scope global nodad", Host.Execute("ip", "addr", "show", "mna"));
         Assert.Contains(v4, Netlink.Addresses.List());
         Assert.Contains(v6, Netlink.Addresses.List());
+        Assert.Equal(Netlink.Addresses.List().Where(one => one.LinkIndex == link), Netlink.Addresses.ListOf(link));
+        Assert.Equal([v4], Netlink.Addresses.ListIpv4().Where(one => one.LinkIndex == link));
+        Assert.Empty(Netlink.Addresses.ListOf(link + 100));
 
         NetlinkException refusal = Assert.Throws<NetlinkException>(() => Netlink.Addresses.Add(v4));
         Assert.StartsWith($"add address 10.0.7.2/22 to link {link}: File exists (EEXIST)", refusal.Message);

@@ -18,12 +18,21 @@ public sealed class ProcessTableTests
         foreach (string process in processes)
         {
             File.WriteAllText(Path.Combine(Directory.CreateDirectory(process).FullName, "cgroup"), cgroups.Replace("ID", ids[0], StringComparison.Ordinal));
+            SetMounts(process, "mnt:[1]");
             Assert.Equal(ids[0], Assert.Single(table.FindRunning(ids)));
         }
 
         Directory.Delete(processes[0], recursive: true);
         Assert.Single(table.FindRunning([ids[0]]));
         File.WriteAllText(Path.Combine(processes[1], "cgroup"), "0::/another");
+        SetMounts(processes[1], "mnt:[2]");
         Assert.Empty(table.FindRunning([ids[0]]));
+    }
+
+    private static void SetMounts(string process, string mounts)
+    {
+        string link = Path.Combine(Directory.CreateDirectory(Path.Combine(process, "ns")).FullName, "mnt");
+        File.Delete(link);
+        File.CreateSymbolicLink(link, mounts);
     }
 }
