@@ -14,8 +14,11 @@ internal sealed class NameServer : INameServer
     /// <summary>Heartbeats between two checks of the sandbox; a check costs ten times as much as a heartbeat.</summary>
     public const int BeatsPerCheck = 5;
 
-    /// <summary>Checks between two comparisons of the sandbox's tables, which makes 20 s.</summary>
-    private const int ChecksPerComparison = 4;
+    /// <summary>Checks between two comparisons of the sandbox's tables, which makes 25 s.</summary>
+    private const int ChecksPerComparison = 5;
+
+    /// <summary>Checks between two probes while these are answered, so that a loss is known within 15 s.</summary>
+    private const int ChecksPerProbe = 2;
 
     /// <summary>Heartbeats after which an exit's servers are added to resolv.conf: no other may stand in.</summary>
     private const int BeatsBeforeExitFallback = 2;
@@ -251,7 +254,11 @@ internal sealed class NameServer : INameServer
                 return;
             }
 
-            _probe.Send();
+            if (_probe.IsAnswered != true || _checks % ChecksPerProbe == 0)
+            {
+                _probe.Send();
+            }
+
             // Not at the first check: entrypoints that parse resolv.conf may expect Docker's one server.
             _isFallbackDue = !isFirst && _fallback?.IsStale(_resolver.Table) == true;
             // A service may have ended while no daemon ran, and a container may get its virtual IP's address later.

@@ -53,7 +53,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
 
     public void WatchRules(Action<string> drifted) => _shared.Drifted = drifted;
 
-    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers) =>
+    public void WatchLookups(IReadOnlyDictionary<string, LookupObserver> observers) =>
         _shared.Observers = observers;
 
     public bool HasAppeared(string sandboxPath) => SandboxNamespace.Exists(sandboxPath);

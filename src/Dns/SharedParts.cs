@@ -16,5 +16,5 @@ public sealed record SharedParts(
     public Action<string>? Drifted { get; set; }
 
     /// <summary>Who is told of a sandbox's outside lookups, by its path.</summary>
-    public ImmutableSortedDictionary<string, LookupObserver>? Observers { get; set; }
+    public IReadOnlyDictionary<string, LookupObserver>? Observers { get; set; }
 }

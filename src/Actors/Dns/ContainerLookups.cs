@@ -4,23 +4,67 @@ using MeshNet.Protocol.Dns;
 namespace MeshNet.Actors.Dns;
 
 /// <summary>Derives the <see cref="LookupRules"/> of this host's containers from their egress lists.</summary>
-internal sealed class ContainerLookups(LocalContainers all, ExitResolvers exits, bool isDryRun)
+internal sealed class ContainerLookups(bool isDryRun)
 {
-    /// <summary>The containers' names, by the names of their networks.</summary>
-    private readonly ILookup<string, string> _names = (
-        from container in all.All
-        from network in container.Networks
-        from name in ImmutableArray.Create(container.Name, container.Service)
-        select (Network: network.Name, Name: NameComparer.Fold(name))).ToLookup(one => one.Network, one => one.Name);
+    /// <summary>Those of each endpoint whose container may have a list.</summary>
+    private readonly Dictionary<EndpointId, LookupRules?> _byEndpoint = [];
+    private LocalContainers _containers = LocalContainers.None;
+    private ExitResolvers _exits = ExitResolvers.None;
 
-    /// <returns>Null if the container looks names up like one without a list.</returns>
-    public LookupRules? RulesOf(LocalContainer container)
+    /// <returns>Null if the sandbox looks names up like one without a list.</returns>
+    public LookupRules? Of(Sandbox sandbox) =>
+        sandbox.Endpoints.Keys.Where(_byEndpoint.ContainsKey).Select(_byEndpoint.GetValueOrDefault).FirstOrDefault();
+
+    /// <summary>A container's rules name its neighbours, so a change concerns all containers of its networks.</summary>
+    public void Follow(LocalContainers containers)
     {
-        if (!container.MayHaveList)
+        HashSet<LocalContainer> changed = containers.ChangedSince(_containers);
+        HashSet<string> networks = [.. changed.SelectMany(one => one.Networks).Select(network => network.Name)];
+        LocalContainer[] former = [.. _containers.All.Where(changed.Contains)];
+        _containers = containers;
+        foreach (EndpointId endpoint in former.SelectMany(one => one.Endpoints))
         {
-            return null;
+            _byEndpoint.Remove(endpoint);
         }
 
+        Derive(one => changed.Contains(one) || one.Networks.Any(network => networks.Contains(network.Name)));
+    }
+
+    /// <returns>Whether they differ from the last.</returns>
+    public bool Follow(ExitResolvers exits)
+    {
+        bool hasChanged = !exits.ByContainer.SequenceEqual(_exits.ByContainer);
+        _exits = exits;
+        if (hasChanged)
+        {
+            Derive(_ => true);
+        }
+
+        return hasChanged;
+    }
+
+    private void Derive(Func<LocalContainer, bool> isDue)
+    {
+        LocalContainer[] due = [.. _containers.All.Where(one => one.MayHaveList && isDue(one))];
+        HashSet<string> networks = [.. due.SelectMany(one => one.Networks).Select(network => network.Name)];
+        ILookup<string, string> names = (
+            from container in _containers.All.Where(one => one.Networks.Any(own => networks.Contains(own.Name)))
+            from network in container.Networks
+            from name in ImmutableArray.Create(container.Name, container.Service)
+            select (network.Name, Folded: NameComparer.Fold(name))).ToLookup(one => one.Name, one => one.Folded);
+        foreach (LocalContainer container in due)
+        {
+            LookupRules? rules = RulesOf(container, names);
+            foreach (EndpointId endpoint in container.Endpoints)
+            {
+                _byEndpoint[endpoint] = rules;
+            }
+        }
+    }
+
+    /// <param name="names">The containers' names, by the names of their networks.</param>
+    private LookupRules? RulesOf(LocalContainer container, ILookup<string, string> names)
+    {
         if (container.Labels is null)
         {
             return isDryRun ? null : LookupRules.Pending;
@@ -29,14 +73,14 @@ internal sealed class ContainerLookups(LocalContainers all, ExitResolvers exits,
         LookupRules rules = new(container.Egress) { IsDryRun = isDryRun };
         if (LookupRules.FindExits(rules.List) is not null)
         {
-            rules = exits.ByContainer.TryGetValue(container.Id, out ValueArray<IPAddress>? servers)
+            rules = _exits.ByContainer.TryGetValue(container.Id, out ValueArray<IPAddress>? servers)
                 ? rules with { ExitServers = servers }
                 : LookupRules.Pending;
         }
 
         if (rules.GuardsEngine)
         {
-            return rules with { Neighbours = [.. container.Networks.SelectMany(network => _names[network.Name])] };
+            return rules with { Neighbours = [.. container.Networks.SelectMany(network => names[network.Name])] };
         }
 
         return rules.HasNames || !LookupRules.AllowsAnyName(rules.List) ? rules : null;

@@ -22,7 +22,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private readonly INameServers _servers;
     private readonly IActorRef _mesh;
-    private readonly bool _isDryRun;
+    private readonly ContainerLookups _lookups;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
     private readonly NameTables _tables = new();
@@ -32,7 +32,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private readonly RepairLog _virtualIpRepairs;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _containers = LocalContainers.None;
-    private ExitResolvers _exits = ExitResolvers.None;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
     public DnsActor(INameServers servers, IActorRef mesh, bool isDryRun)
@@ -40,7 +39,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         _servers = servers;
         _mesh = mesh;
-        _isDryRun = isDryRun;
+        _lookups = new(isDryRun);
         _dnsRepairs = new(Context.System, _log, "dns");
         _virtualIpRepairs = new(Context.System, _log, "virtual-ips");
 
@@ -143,26 +142,24 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         ImmutableSortedDictionary<EndpointId, EndpointSandbox> former = _containers.Sandboxes;
         _containers = containers;
+        _lookups.Follow(containers);
         _servers.WatchLookups(LookupObserver.AllOf(containers, Context.System.EventStream));
-        foreach (EndpointId ended in former.Keys.Except(containers.Sandboxes.Keys))
+        IReadOnlyList<EndpointId> moved =
+            containers.Sandboxes.KeysChangedSince(former, (one, other) => one == other || one.Place == other.Place);
+        foreach (EndpointId ended in moved.Where(id => !containers.Sandboxes.ContainsKey(id)))
         {
             Forget(ended, except: null);
         }
 
         List<Sandbox> changed =
-        [
-            .. containers.Sandboxes.Values.Where(one => one.Place != former.GetValueOrDefault(one.Endpoint)?.Place)
-                .Select(Want),
-        ];
+            [.. moved.Select(containers.Sandboxes.GetValueOrDefault).OfType<EndpointSandbox>().Select(Want)];
         FollowLists();
         changed.ForEach(Advance);
     }
 
     private void OnExits(ExitResolvers exits)
     {
-        bool hasChanged = !exits.ByContainer.SequenceEqual(_exits.ByContainer);
-        _exits = exits;
-        if (hasChanged)
+        if (_lookups.Follow(exits))
         {
             FollowLists();
         }
@@ -170,16 +167,10 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
 
     private void FollowLists()
     {
-        ILookup<EndpointId, LocalContainer> listed = _containers.All.Where(one => one.MayHaveList)
-            .SelectMany(one => one.Endpoints, (container, endpoint) => (container, endpoint))
-            .ToLookup(pair => pair.endpoint, pair => pair.container);
-        ContainerLookups lookups = new(_containers, _exits, _isDryRun);
         foreach (Sandbox sandbox in _sandboxes.Values.Where(one => one.Endpoints.Count > 0).ToList())
         {
             LookupRules? former = sandbox.Lookups;
-            sandbox.Lookups = sandbox.Endpoints.Keys.SelectMany(endpoint => listed[endpoint])
-                .Select(lookups.RulesOf)
-                .FirstOrDefault();
+            sandbox.Lookups = _lookups.Of(sandbox);
             if (sandbox.Lookups == former)
             {
                 continue;
@@ -239,6 +230,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         }
 
         Sandbox sandbox = Want(request);
+        FollowLists();
         if (sandbox.AwaitingServer.Count < RequestsPerSandboxMax)
         {
             sandbox.AwaitingServer.Add(Sender);

@@ -14,7 +14,7 @@ public interface INameServers : IBlockingAdapter
 
     /// <summary>Reports the outside names that some sandboxes resolve. It replaces an earlier watch.</summary>
     /// <param name="observers">By the sandbox's path.</param>
-    void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers);
+    void WatchLookups(IReadOnlyDictionary<string, LookupObserver> observers);
 
     /// <summary>Whether Docker has created the sandbox yet.</summary>
     bool HasAppeared(string sandboxPath);

@@ -25,7 +25,7 @@ public sealed class LookupObserver(EndpointId endpoint, EventStream events)
     }
 
     /// <summary>The observers for <see cref="INameServers.WatchLookups"/>.</summary>
-    internal static ImmutableSortedDictionary<string, LookupObserver> AllOf(
+    internal static IReadOnlyDictionary<string, LookupObserver> AllOf(
         LocalContainers containers, EventStream events)
     {
         IEnumerable<KeyValuePair<string, LookupObserver>> observers =
@@ -33,7 +33,7 @@ public sealed class LookupObserver(EndpointId endpoint, EventStream events)
             where container.NeedsRules
             from sandbox in container.Endpoints.Select(containers.Sandboxes.GetValueOrDefault).OfType<EndpointSandbox>()
             select KeyValuePair.Create(sandbox.SandboxPath, new LookupObserver(container.Endpoints[0], events));
-        return observers.DistinctBy(one => one.Key).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        return observers.DistinctBy(one => one.Key).ToDictionary();
     }
 }
 

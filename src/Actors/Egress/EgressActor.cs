@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
@@ -24,7 +25,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private static readonly TimeSpan s_startDelay = TimeSpan.FromMilliseconds(50);
 
     private static readonly ReconcilerOptions s_options =
-        new("egress-lists", TimeSpan.FromSeconds(5)) { FollowsFirewall = true, IntervalsPerComparison = 4 };
+        new("egress-lists", TimeSpan.FromSeconds(5)) { FollowsFirewall = true, IntervalsPerComparison = 5 };
 
     private readonly IEgressKernel _kernel;
     private readonly EgressSettings _settings;
@@ -32,6 +33,10 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private readonly EgressRecorder _recorder;
     private readonly List<LookupEvent> _waiting = [];
     private readonly List<IActorRef> _joiners = [];
+
+    /// <summary>Saves a container's start from deriving the rules of all others again.</summary>
+    private readonly ConditionalWeakTable<LocalContainer, ContainerRules> _rules = [];
+    private (MeshView? View, ImmutableSortedSet<NodeId> Dead, EgressSite Site) _rulesInputs;
     private LocalContainers? _local;
     private ImmutableSortedSet<NodeId> _dead = [];
     private ImmutableArray<EgressContainer> _containers = [];
@@ -119,8 +124,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
         ExitHosts exits = new(view, _dead);
         EgressSite site = _site ?? EgressSite.Empty;
-        List<FilteredLink> filtered = [];
-        List<RoutedSender> routed = [];
+        ForgetStaleRules(view, site);
+        List<ContainerRules> listed = [];
         List<ContainerLink> open = [];
         bool isHolding = HoldsNewLinks;
 
@@ -129,16 +134,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         {
             if (local.MayHaveList)
             {
-                EgressContainer container = ContainerLists.Describe(local, exits, site);
-                ValueArray<IPAddress> own = [.. local.Routed.SelectMany(one => one.Addresses)];
-                int counted = container.Links.FirstOrDefault(link => !link.IsIngress)?.Index ?? 0;
-                string run = local.ProcessId > 0 ? $"{local.Id} {local.ProcessId}" : "";
-                filtered.AddRange(container.Links.Select(
-                    link => new FilteredLink(link, container.Routes) { Container = run, RoutedAddresses = own }));
-                routed.AddRange(
-                    local.Routed.Select(one => new RoutedSender(one.Network, one.Mac, container.Routes, counted)));
-                _containers = _containers.Add(container);
-                _problems.AddRange(ContainerLists.ProblemsOf(container, exits));
+                listed.Add(_rules.GetValue(local, one => ContainerRules.Of(one, exits, site)));
             }
             else if (local.Labels is not null || !_inheritsHold)
             {
@@ -149,6 +145,9 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             }
         }
 
+        _containers = [.. listed.Select(one => one.Container)];
+        _problems = [.. listed.SelectMany(one => one.Problems)];
+        List<FilteredLink> filtered = [.. listed.SelectMany(one => one.Filtered)];
         LocalContainer[] watched = [.. _local.All.Where(one => one.IsWatched && !one.HasExited)];
 
         // A link that keeps its rules may be using an exit host.
@@ -162,7 +161,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             needsTransit ? exits.Transit : null)
         {
             Starts = _starts,
-            Routed = [.. routed.DistinctBy(one => (one.Network, one.Mac))],
+            Routed = [.. listed.SelectMany(one => one.Routed).DistinctBy(one => (one.Network, one.Mac))],
             Endpoints = [.. _containers.SelectMany(one => one.Endpoints)],
             Gated = [.. SandboxesOf(one => !_settings.IsDryRun && IsGated(one))],
             Ungated = [.. SandboxesOf(one => _settings.IsDryRun || HasNoList(one)).Select(one => one.Path)],
@@ -213,6 +212,17 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         from container in _local!.All
         where isChosen(container) && container is { HasExited: false, Links.Path.Length: > 0 }
         select container.Links;
+
+    private void ForgetStaleRules(MeshView view, EgressSite site)
+    {
+        bool hasSameHosts = _rulesInputs.View is { } former && !IsAffected(former, view) && _rulesInputs.Dead == _dead;
+        if (!hasSameHosts || _rulesInputs.Site != site)
+        {
+            _rules.Clear();
+        }
+
+        _rulesInputs = (view, _dead, site);
+    }
 
     private void ReadKernel(Pass pass)
     {

@@ -26,12 +26,9 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
     public void Follow(LocalContainers containers)
     {
         _counted = [.. containers.All.Where(one => one.NeedsRules && LinksOf(one).Any())];
-        foreach (string gone in _lookups.Keys.Except(containers.All.Select(one => one.Id)).ToArray())
-        {
-            _lookups.Remove(gone);
-        }
-
-        Array.ForEach([.. _refused.Keys.Except(containers.All.Select(one => one.Id))], gone => _refused.Remove(gone));
+        HashSet<string> present = [.. containers.All.Select(one => one.Id)];
+        Array.ForEach([.. _lookups.Keys.Where(id => !present.Contains(id))], gone => _lookups.Remove(gone));
+        Array.ForEach([.. _refused.Keys.Where(id => !present.Contains(id))], gone => _refused.Remove(gone));
         Array.ForEach([.. _lastRefused.Keys.Except(_counted.Select(one => one.Id))], gone => _lastRefused.Remove(gone));
     }
 
@@ -49,8 +46,8 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
 
     public IEnumerable<Problem> RefusalNotices(IEnumerable<EgressContainer> containers, EgressSite site) =>
         from container in containers
-        let refused = _refused.GetValueOrDefault(container.Id).Lookups
-        let names = refused?.Since(time.Now - ConnectionHistory.RefusalLifetime)
+        where _refused.ContainsKey(container.Id)
+        let names = _refused[container.Id].Lookups.Since(time.Now - ConnectionHistory.RefusalLifetime)
         where names is [_, ..] && container.IsListReadable
         let named = container.LabelWith(
             names.Select(name => new EgressRule(Subnet: null, IsInternet: true, Ports: null) { Name = name }))

@@ -67,10 +67,13 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
 
     private void Update(LocalContainers local, InspectedContainers inspected)
     {
+        SortedSet<string> changed = new(local.ChangedSince(_local).Select(one => one.Id), StringComparer.Ordinal);
+        changed.UnionWith(inspected.Running.KeysChangedSince(_inspected.Running, ReferenceEquals));
+        changed.UnionWith(inspected.IsComplete == _inspected.IsComplete ? [] : local.All.Select(one => one.Id));
         _local = local;
         _inspected = inspected;
-        SortedSet<string> gone = new(_attached.Keys, StringComparer.Ordinal);
-        foreach (LocalContainer container in local.All.Where(IsStarted))
+        SortedSet<string> gone = new(changed.Where(_attached.ContainsKey), StringComparer.Ordinal);
+        foreach (LocalContainer container in local.All.Where(one => changed.Contains(one.Id) && IsStarted(one)))
         {
             gone.Remove(container.Id);
             IEnumerable<string> ofDocker = EndpointsOf(container).Select(endpoint => endpoint.EndpointId);

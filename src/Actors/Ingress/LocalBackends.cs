@@ -9,8 +9,8 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     /// <summary>How many lookups of a container that does not listen yet follow each other quickly.</summary>
     private const int RechecksMax = 10;
 
-    /// <summary>After those, one periodic lookup in this many compares everything, which makes 20 s.</summary>
-    private const int LookupsPerComparison = 4;
+    /// <summary>After those, one periodic lookup in this many compares everything, which makes 25 s.</summary>
+    private const int LookupsPerComparison = 5;
 
     private readonly SortedDictionary<string, Backend> _byId = new(StringComparer.Ordinal);
     private LocalContainers _containers = LocalContainers.None;
@@ -89,7 +89,8 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     {
         LocalContainers former = _containers;
         _containers = containers;
-        return [.. _byId.Keys.Where(id => containers.ProcessOf(id) != former.ProcessOf(id))];
+        HashSet<string> changed = [.. containers.ChangedSince(former).Select(one => one.Id)];
+        return [.. _byId.Keys.Where(id => changed.Contains(id) && containers.ProcessOf(id) != former.ProcessOf(id))];
     }
 
     /// <returns>False if the container no longer serves a port, or its process is not known yet.</returns>

@@ -199,6 +199,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     {
         if (request.ReadsKernel)
         {
+            FindCountedNetworks();
             TakeAll();
             Count(_watchTimer.Take());
         }

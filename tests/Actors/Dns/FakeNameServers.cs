@@ -22,7 +22,7 @@ internal sealed class FakeNameServers : INameServers
 
     public void WatchRules(Action<string> drifted) => _drifted = drifted;
 
-    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers)
+    public void WatchLookups(IReadOnlyDictionary<string, LookupObserver> observers)
     {
         // These servers resolve no outside names.
     }

@@ -66,7 +66,7 @@ public sealed class EgressActorTests : EngineTestKit
     }
 
     [Fact]
-    public void An_idle_container_is_read_every_20_seconds_and_a_new_link_is_filtered_at_once()
+    public void An_idle_container_is_read_every_25_seconds_and_a_new_link_is_filtered_at_once()
     {
         BootLabels stored = new(_host.Store);
         stored.Add(Mesh.EngineId('a'), Mesh.Labels((EgressList.Label, "none")));
@@ -74,11 +74,11 @@ public sealed class EgressActorTests : EngineTestKit
         Engine.Processes[Mesh.EngineId('a')] = 41;
         _host.Links = _host.Links with { GatewayAddresses = [IPAddress.Parse("172.18.0.2")] };
         IActorRef containers = StartDaemon(Mesh.EngineId('a'));
-        Advance(TimeSpan.FromSeconds(21));
+        Advance(TimeSpan.FromSeconds(26));
         int readings = _host.Readings;
         int comparisons = _kernel.Comparisons;
 
-        Advance(TimeSpan.FromMinutes(1));
+        Advance(TimeSpan.FromSeconds(75));
         Assert.Equal(3, _host.Readings - readings);
         Assert.Equal(3, _kernel.Comparisons - comparisons);
 
@@ -86,6 +86,29 @@ public sealed class EgressActorTests : EngineTestKit
         Do(() => containers.Tell(new KernelChanged()));
         Advance(TimeSpan.FromSeconds(1));
         Assert.Contains(8, _kernel.Filtered);
+    }
+
+    [Fact]
+    public void Another_containers_start_leaves_a_container_the_same_object_and_a_repeated_record_is_not_published()
+    {
+        Engine.Processes[Mesh.EngineId('a')] = 41;
+        Engine.Processes[Mesh.EngineId('b')] = 42;
+        IActorRef containers = StartDaemon(Mesh.EngineId('a'));
+        Advance(TimeSpan.FromSeconds(10));
+        Sys.EventStream.Subscribe(TestActor, typeof(LocalContainers));
+        Do(() => containers.Tell(new LocalContainersWanted()));
+        LocalContainers before = ExpectMsg<LocalContainers>();
+
+        Follow(View.WithEndpoint(s_demo, s_endpoint, Mesh.EngineId('a'), "web"));
+        Follow(View.WithEndpoint(s_demo, new(10), Mesh.EngineId('b'), "db"));
+
+        Assert.Equal("db", Assert.Single(ExpectMsg<LocalContainers>().ChangedSince(before)).Name);
+
+        void Follow(MeshView view)
+        {
+            View = view with { Revision = View.Revision + 1 };
+            Do(() => containers.Tell(View));
+        }
     }
 
     /// <summary>A name does not open the host's address, so a suggestion with that name would not work.</summary>

@@ -15,7 +15,7 @@ internal sealed class NameServers : INameServers
         // Simulated sandboxes have no rules that could be removed.
     }
 
-    public void WatchLookups(ImmutableSortedDictionary<string, LookupObserver> observers)
+    public void WatchLookups(IReadOnlyDictionary<string, LookupObserver> observers)
     {
         // Simulated containers look up no outside names.
     }

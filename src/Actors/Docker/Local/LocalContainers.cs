@@ -8,7 +8,7 @@ namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
 /// This host's containers on mesh networks. <see cref="LocalContainersActor"/> publishes it on the event stream after
-/// each change, and before later join hooks are asked.
+/// each change, and before later join hooks are asked. A container that has not changed is the same object as before.
 /// </summary>
 public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
 {
@@ -25,6 +25,14 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
     public static EndpointId StandInOf(string containerId) => LabelEndpoint.Of(containerId, networkName: "");
 
     public LocalContainers WithUnattached() => this with { All = [.. All, .. Unattached] };
+
+    /// <summary>The containers that only one of the two has. One that has changed is there in both versions.</summary>
+    public HashSet<LocalContainer> ChangedSince(LocalContainers former)
+    {
+        HashSet<LocalContainer> changed = new(All, ReferenceEqualityComparer.Instance);
+        changed.SymmetricExceptWith(former.All);
+        return changed;
+    }
 
     public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
 

@@ -12,8 +12,8 @@ namespace MeshNet.Actors.Docker.Local;
 /// </summary>
 public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 {
-    /// <summary>A container can change its own interfaces, so every fourth pass reads all that have rules.</summary>
-    private const uint IntervalsPerReading = 4;
+    /// <summary>A container can change its own interfaces, so every fifth pass reads all that have rules.</summary>
+    private const uint IntervalsPerReading = 5;
 
     /// <summary>Not every change within a container causes an event on the host.</summary>
     private static readonly TimeSpan s_recheckDelay = TimeSpan.FromMilliseconds(500);
@@ -40,6 +40,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     private ContainerTable _listed = ContainerTable.Empty;
     private RunningContainers _running = RunningContainers.None;
     private LocalContainers _current = LocalContainers.None;
+    private LocalContainers? _published;
     private IDisposable? _watch;
 
     /// <summary>Something has changed since <see cref="_current"/> was derived.</summary>
@@ -74,7 +75,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Receive<EngineEvent>(OnEngineEvent);
         Receive<KernelChanged>(_ => OnLinkChanged());
         Receive<Found>(OnFound);
-        Receive<LocalContainersWanted>(_ => PublishSoon());
+        Receive<LocalContainersWanted>(_ =>
+        {
+            _published = null;
+            PublishSoon();
+        });
         Receive<Pass>(Refresh);
     }
 
@@ -192,8 +197,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
     private void OnListed(ContainerTable listed)
     {
+        IReadOnlyList<string> changed = listed.ById.KeysChangedSince(_listed.ById, ReferenceEquals);
         _listed = listed;
-        foreach (EngineContainer container in listed.ById.Values)
+        foreach (EngineContainer container in changed.Select(listed.ById.GetValueOrDefault).OfType<EngineContainer>())
         {
             _stored.Add(container.Id, container.Labels);
         }
@@ -379,19 +385,34 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         SaveLabels();
         if (_isUnpublished)
         {
-            _isUnpublished = false;
-            _saved.KeepOnly(_endpoints);
-            _endpoints.TakeEgressChanges(_current).ForEach(change => _mesh.Tell(change, ActorRefs.NoSender));
-            IEnumerable<KeyValuePair<EndpointId, EndpointSandbox>> standIns = _current.Unattached
-                .Select(_withLists.FindSandbox)
-                .OfType<EndpointSandbox>()
-                .Select(one => KeyValuePair.Create(one.Endpoint, one));
-            Context.System.EventStream.Publish(_current with { Sandboxes = _saved.All.SetItems(standIns) });
-            RecheckSoon();
+            Publish();
         }
 
         _joiners.ForEach(joiner => joiner.Tell(Acknowledged.Instance));
         _joiners.Clear();
+    }
+
+    /// <summary>Most changes of an endpoint, such as its health, leave its container as it is.</summary>
+    private void Publish()
+    {
+        _isUnpublished = false;
+        _saved.KeepOnly(_endpoints);
+        _endpoints.TakeEgressChanges(_current).ForEach(change => _mesh.Tell(change, ActorRefs.NoSender));
+        IEnumerable<KeyValuePair<EndpointId, EndpointSandbox>> standIns = _current.Unattached
+            .Select(_withLists.FindSandbox)
+            .OfType<EndpointSandbox>()
+            .Select(one => KeyValuePair.Create(one.Endpoint, one));
+        LocalContainers next = _current with { Sandboxes = _saved.All.SetItems(standIns) };
+        bool isSame = _published?.Sandboxes == next.Sandboxes
+            && _published.All.SequenceEqual(next.All)
+            && _published.Unattached.SequenceEqual(next.Unattached);
+        if (!isSame)
+        {
+            _published = next;
+            Context.System.EventStream.Publish(next);
+        }
+
+        RecheckSoon();
     }
 
     /// <summary>Reads the containers that have rules, in their turn or if one of them may have a new link.</summary>

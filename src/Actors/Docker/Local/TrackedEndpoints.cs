@@ -10,6 +10,15 @@ internal sealed class TrackedEndpoints
 {
     private readonly SortedDictionary<EndpointId, TrackedEndpoint> _own = [];
 
+    /// <summary>Each container by its first endpoint, with copies of the endpoints that it was made from.</summary>
+    private readonly Dictionary<EndpointId, (TrackedEndpoint[] From, LocalContainer Container)> _merged = [];
+
+    /// <summary>What the mesh was last told as each endpoint's <see cref="ContainerLabels.EgressToHosts"/>.</summary>
+    private readonly Dictionary<EndpointId, string?> _told = [];
+
+    /// <summary>The endpoints whose record or container has changed since <see cref="TakeEgressChanges"/>.</summary>
+    private readonly HashSet<EndpointId> _updated = [];
+
     public MeshView? View { get; private set; }
 
     public IEnumerable<TrackedEndpoint> All => _own.Values;
@@ -20,7 +29,7 @@ internal sealed class TrackedEndpoints
     public LocalContainers ToContainers(Func<TrackedEndpoint, bool> awaitsList) => new(
     [
         .. All.GroupBy(one => one.ContainerId.Length > 0 ? one.ContainerId : one.SandboxPath ?? $"{one.Id}")
-            .Select(same => Merge([.. same.OrderBy(one => one.Network.Name, StringComparer.Ordinal)], awaitsList)),
+            .Select(same => ContainerOf([.. same], awaitsList)),
     ]);
 
     /// <returns>Whether an endpoint of this host has changed. An older view is ignored.</returns>
@@ -47,6 +56,8 @@ internal sealed class TrackedEndpoints
                 else if (Find(changed)?.NetworkId == id)
                 {
                     hasChanged |= _own.Remove(changed);
+                    _merged.Remove(changed);
+                    _told.Remove(changed);
                 }
             }
         }
@@ -59,31 +70,51 @@ internal sealed class TrackedEndpoints
     public List<DescribeEgress> TakeEgressChanges(LocalContainers containers)
     {
         List<DescribeEgress> changes = [];
-        foreach (LocalContainer container in containers.All.Where(one => one.Labels is not null || one.IsUnidentified))
+        IEnumerable<LocalContainer> due = containers.All.Where(one => one.Labels is not null || one.IsUnidentified)
+            .Where(one => one.Endpoints.Any(_updated.Contains));
+        foreach (LocalContainer container in due)
         {
             EgressList? list = container.MayHaveList ? container.Egress : null;
             foreach (TrackedEndpoint endpoint in container.Endpoints.Select(Find).OfType<TrackedEndpoint>())
             {
-                string? summary = list is null ? null : endpoint.SummaryOf(list);
-                if (summary != endpoint.ToldEgress)
+                string? summary = list is null ? null : ExposedHostRules.Summarize(list, endpoint.Network);
+                if (summary != _told[endpoint.Id])
                 {
                     changes.Add(new(endpoint.Id, summary));
-                    endpoint.ToldEgress = summary;
+                    _told[endpoint.Id] = summary;
                 }
             }
         }
 
+        _updated.Clear();
         return changes;
     }
 
-    private static LocalContainer Merge(TrackedEndpoint[] all, Func<TrackedEndpoint, bool> awaitsList) =>
+    private LocalContainer ContainerOf(TrackedEndpoint[] all, Func<TrackedEndpoint, bool> awaitsList)
+    {
+        bool isUnidentified = all.All(awaitsList);
+        if (_merged.TryGetValue(all[0].Id, out (TrackedEndpoint[] From, LocalContainer Container) last)
+            && last.Container.IsUnidentified == isUnidentified
+            && last.From.SequenceEqual(all))
+        {
+            return last.Container;
+        }
+
+        TrackedEndpoint[] sorted = [.. all.OrderBy(one => one.Network.Name, StringComparer.Ordinal)];
+        LocalContainer merged = Merge(sorted, isUnidentified);
+        _merged[all[0].Id] = ([.. all.Select(one => one with { })], merged);
+        _updated.UnionWith(merged.Endpoints);
+        return merged;
+    }
+
+    private static LocalContainer Merge(TrackedEndpoint[] all, bool isUnidentified) =>
         new(all[0].ContainerId, all[0].Name, [.. all.Select(one => one.Id)], [.. all.Select(one => one.Network)])
         {
             Service = all[0].LabelledService ?? all[0].Service,
             Labels = all.Select(one => one.Labels).FirstOrDefault(labels => labels is not null),
             NetworkLists = [.. all.Where(one => one.List is not null).Select(one => (one.Network.Name, one.List!))],
             Routed = [.. all.Select(one => one.Routed).OfType<RoutedEndpoint>()],
-            IsUnidentified = all.All(awaitsList),
+            IsUnidentified = isUnidentified,
             IsNew = all.All(one => one.JoinedPath is not null),
             ProcessId = all.Where(one => !one.HasExited).Max(one => one.ProcessId),
             Links = all.OrderBy(one => one.HasExited).Select(one => one.Links).FirstOrDefault(one => one is not null),
@@ -104,7 +135,8 @@ internal sealed class TrackedEndpoints
         known.Service = WatchLabel.ServiceOf(endpoint);
         known.ContainerId = record.ContainerId.Length > 0 ? record.ContainerId : known.ContainerId;
         known.HasExited = endpoint.HasExited;
-        known.ToldEgress = record.Labels.Find(ContainerLabels.EgressToHosts);
+        _told[endpoint.Id] = record.Labels.Find(ContainerLabels.EgressToHosts);
+        _updated.Add(endpoint.Id);
         known.Routed = known.Network.DriverOptions.IsRouted
             ? new(network.Id, endpoint.Mac, [.. known.Network.AddressesOf(endpoint.Address)])
             : null;
@@ -112,18 +144,10 @@ internal sealed class TrackedEndpoints
     }
 }
 
-internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, NetworkRecord network)
+internal sealed record TrackedEndpoint(EndpointId Id, NetworkId NetworkId, NetworkRecord Network)
 {
-    private (EgressList? List, string? Text) _summary;
-
-    public EndpointId Id => id;
-
-    public NetworkId NetworkId => networkId;
-
-    public NetworkRecord Network { get; } = network;
-
     /// <summary>The network's egress list.</summary>
-    public EgressList? List { get; } = NetworkPolicy.EgressListOf(network);
+    public EgressList? List { get; } = NetworkPolicy.EgressListOf(Network);
 
     public string Name { get; set; } = "";
 
@@ -134,9 +158,6 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
     public string ContainerId { get; set; } = "";
 
     public bool HasExited { get; set; }
-
-    /// <summary>What the mesh was last told as its <see cref="ContainerLabels.EgressToHosts"/>.</summary>
-    public string? ToldEgress { get; set; }
 
     /// <summary>Null unless its network is routed.</summary>
     public RoutedEndpoint? Routed { get; set; }
@@ -168,17 +189,6 @@ internal sealed class TrackedEndpoint(EndpointId id, NetworkId networkId, Networ
 
     /// <summary>It admits nobody until its container's labels are known, which may have a policy.</summary>
     public bool IsClosed { get; set; }
-
-    /// <summary>Remembered, because a change of any container asks for the summaries of all.</summary>
-    public string? SummaryOf(EgressList list)
-    {
-        if (!ReferenceEquals(list, _summary.List))
-        {
-            _summary = (list, ExposedHostRules.Summarize(list, Network));
-        }
-
-        return _summary.Text;
-    }
 
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)
     {
