@@ -7,6 +7,9 @@ namespace MeshNet.Protocol.Paths;
 /// </summary>
 public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
 {
+    /// <summary>A keepalive restarts its receiver's timer, so the end with this interval sends none.</summary>
+    private static readonly TimeSpan s_laterKeepalive = WireGuardPeer.NatKeepalive + TimeSpan.FromSeconds(5);
+
     private readonly HostPaths _paths = new(view);
 
     private MeshMtus Mtus => field ??= new(view);
@@ -128,8 +131,9 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
         };
 
         // The session begins when a path comes up, and is kept alive, so that a move to a relay needs no handshake.
+        TimeSpan keepalive = view.Self < host ? WireGuardPeer.NatKeepalive : s_laterKeepalive;
         return ChoiceOf(host).ConnectedAt is { } at
-            ? peer with { Dial = new(peer.Endpoint, at), Keepalive = WireGuardPeer.NatKeepalive }
+            ? peer with { Dial = new(peer.Endpoint, at), Keepalive = keepalive }
             : peer;
     }
 }
