@@ -38,7 +38,7 @@ measure_entry() {
 # The home's router counts whole IP packets in both directions.
 measure_idle_entries() {
   local entry bytes
-  sleep "$idle_seconds"
+  sleep "$settle_seconds"
   for entry in member edge; do
     in_router 1 nft "table ip $entry { chain idle { type filter hook forward priority 0;
       ct original ip daddr ${entries[$entry]} counter; }; }"

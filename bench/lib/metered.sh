@@ -57,7 +57,7 @@ measure_quiet_pair() {
   local near=2 ends=(1 2) products=(meshnet) bytes round name=end2
   start_lab 2 --public --site home=2
   greet meshnet
-  sleep "$idle_seconds"
+  sleep "$settle_seconds"
   read -r bytes _ < <(idle_rates "$idle_seconds")
   for ((round = 0; round < rounds; round++)); do
     pause_up_to 1
