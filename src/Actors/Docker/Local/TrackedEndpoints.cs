@@ -102,6 +102,7 @@ internal sealed class TrackedEndpoints
 
         TrackedEndpoint[] sorted = [.. all.OrderBy(one => one.Network.Name, StringComparer.Ordinal)];
         LocalContainer merged = Merge(sorted, isUnidentified);
+        Array.ForEach(all, one => _merged.Remove(one.Id));
         _merged[all[0].Id] = ([.. all.Select(one => one with { })], merged);
         _updated.UnionWith(merged.Endpoints);
         return merged;
