@@ -221,6 +221,7 @@ print_full_host() {
     if [[ ${shape_of[host]} = bridge || ${program_of[host]} != "$native" ]]; then continue; fi
     aim "${headings[host]}: idle daemon against dockerd" "idle $1 $host" "engine $1 $host" '<= 1.5'
     aim "${headings[host]}: a start among $1 against $small_size" "start $1 $host" "start $small_size $host" '<= 1.2'
+    aim "${headings[host]}: the daemon's CPU time in it" "work $1 $host" "work $small_size $host" '<= 1.2'
     aim "${headings[host]}: a boot against the bridge's" "boot $1 $host" "boot $1 2" '<= 1.3'
   done
 }

@@ -20,8 +20,9 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
 
     /// <summary>Whether a container is about to lose its link, so that its counts must be taken first.</summary>
     public bool LosesAny(LocalContainers next) =>
-        _counted.SelectMany(LinksOf).Except(next.All.SelectMany(LinksOf)).Any()
-        || _refused.Keys.Except(next.All.Select(one => one.Id)).Any();
+        _counted.Except<LocalContainer>(next.All, ReferenceEqualityComparer.Instance)
+            .Any(former => LinksOf(former).Except(next.All.Where(one => one.Id == former.Id).SelectMany(LinksOf)).Any())
+        || _refused.Keys.Any(id => !next.All.Any(one => one.Id == id));
 
     public void Follow(LocalContainers containers)
     {

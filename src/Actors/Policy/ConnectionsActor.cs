@@ -132,9 +132,9 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     {
         NetworkView[] counted =
         [
-            .. _own.All.Where(own => HasPolicy(own) || WatchLabel.IsOn(own.Endpoint))
-                .Select(own => own.Network)
-                .DistinctBy(network => network.Id),
+            .. _own.All.GroupBy(own => own.Network.Id)
+                .Where(all => all.Any(own => HasPolicy(own) || WatchLabel.IsOn(own.Endpoint)))
+                .Select(all => all.First().Network),
         ];
         Array.ForEach([.. _inbound.Keys.Except(counted.Select(one => one.Id))], gone => _inbound.Remove(gone));
         Array.ForEach(counted, network => _inbound.TryAdd(network.Id, new(_counters, _time, network)));

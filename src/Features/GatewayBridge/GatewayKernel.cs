@@ -185,7 +185,11 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     }
 
     private static GatewayLease[] ChangedLeases(GatewayPlan plan, GatewayPlan? trusted) =>
-        [.. plan.Leases.Values.Where(lease => trusted?.Leases.GetValueOrDefault(lease.Endpoint) != lease)];
+    [
+        .. plan.Leases.KeysChangedSince(trusted?.Leases, (one, other) => one == other)
+            .Select(plan.Leases.GetValueOrDefault)
+            .OfType<GatewayLease>(),
+    ];
 
     private static IEnumerable<string> OpenPorts(GatewayPlan plan) =>
         plan.Leases.Values.Where(lease => !lease.Ports.IsEmpty).Select(lease => GatewayLinks.NameOf(lease.Endpoint));

@@ -44,11 +44,14 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 
     /// <summary>Chooses the links that <see cref="Ensure"/> must read although their list is unchanged.</summary>
     /// <param name="comparesAll">False chooses only those whose table is gone.</param>
+    /// <returns>What <see cref="List"/> would, also after this pass has written tables.</returns>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public void BeginPass(bool comparesAll)
+    public IEnumerable<int> BeginPass(bool comparesAll)
     {
-        HashSet<int> trusted = [.. comparesAll ? FindUntouched() : ListTables()];
-        Array.ForEach([.. _compared.Keys.Except(trusted)], link => _compared.Remove(link));
+        int[] present = [.. ListTables()];
+        HashSet<int> trusted = [.. comparesAll ? FindUntouched() : present];
+        Array.ForEach([.. _compared.Keys.Where(link => !trusted.Contains(link))], link => _compared.Remove(link));
+        return present.Union(_written.Keys);
     }
 
     /// <summary>Links that have no table yet come first, because their containers are waiting.</summary>

@@ -40,14 +40,17 @@ public sealed class LeaseDirectory(string path)
     public void Write(GatewayPlan plan, GatewayPlan? saved = null)
     {
         Directory.CreateDirectory(path);
-        HashSet<string> wanted = [.. plan.Leases.Keys.Select(FileOf)];
-        foreach (string file in Directory.GetFiles(path, "*" + Extension).Where(file => !wanted.Contains(file)))
+        GatewayPlan? known = saved?.Subnet == plan.Subnet ? saved : null;
+        IReadOnlyList<EndpointId> changed = plan.Leases.KeysChangedSince(known?.Leases, (one, other) => one == other);
+        IEnumerable<string> ended = known is null
+            ? Files().Except(plan.Leases.Keys.Select(FileOf))
+            : changed.Where(endpoint => !plan.Leases.ContainsKey(endpoint)).Select(FileOf);
+        foreach (string file in ended)
         {
             File.Delete(file);
         }
 
-        IEnumerable<GatewayLease> known = saved?.Subnet == plan.Subnet ? saved.Leases.Values : [];
-        foreach (GatewayLease lease in plan.Leases.Values.Except(known))
+        foreach (GatewayLease lease in changed.Select(plan.Leases.GetValueOrDefault).OfType<GatewayLease>())
         {
             string text = JsonSerializer.Serialize(ToFile(lease, plan.Subnet), LeaseJson.Default.LeaseFile);
             string file = FileOf(lease.Endpoint);

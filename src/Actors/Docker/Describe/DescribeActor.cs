@@ -95,6 +95,11 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         if (inspected.IsComplete)
         {
             Context.System.EventStream.Publish(_inventory.Current);
+        }
+
+        // A previous daemon may have published sharers, which each listing's pass withdraws.
+        if (inspected.IsComplete && (_stacks.WasUsed || !former.IsComplete || inspected.Networks != former.Networks))
+        {
             PublishSharers();
         }
 

@@ -524,8 +524,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         (SandboxLinks?, bool, string) before = (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId);
         try
         {
-            endpoint.Links = _sandboxes.FindLinks(
+            SandboxLinks? found = _sandboxes.FindLinks(
                 path, container.Endpoints.RemoveAll(id => _endpoints.Find(id) is { IsLeaving: true }));
+
+            // The same object is quicker to compare.
+            endpoint.Links = found == endpoint.Links ? endpoint.Links : found;
             if (endpoint is { IsAnonymous: true, Links: not null })
             {
                 endpoint.ContainerId = _sandboxes.FindContainerId(path) ?? "";

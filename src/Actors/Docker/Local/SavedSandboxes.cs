@@ -51,7 +51,7 @@ internal sealed class SavedSandboxes(ISandboxMemory memory, ProblemReporter prob
 
     public void KeepOnly(TrackedEndpoints endpoints)
     {
-        foreach (EndpointId ended in All.Keys.Where(id => endpoints.Find(id)?.NetworkId != All[id].Network))
+        foreach ((EndpointId ended, _) in All.Where(one => endpoints.Find(one.Key)?.NetworkId != one.Value.Network))
         {
             All = All.Remove(ended);
             Try("updated", () => memory.Forget(ended));
