@@ -62,7 +62,7 @@ public static class ManagementRoutes
     {
         Get(routes, "/meshnet/paths", ModelJson.Default.PathRowArray, async context =>
             Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false), await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
-            .Describe("Probes the paths between this host and all others, which takes two seconds");
+            .Describe("Probes the paths between this host and all others, which takes up to two seconds");
         Get(routes, "/meshnet/pings", ModelJson.Default.PingRowArray, context => control.PingsAsync(context.RequestAborted))
             .Describe("Pings the hosts that this one has a plain path to, and finds the largest packet that passes");
         Get(routes, "/meshnet/doctor", ModelJson.Default.DiagnosisArray, context => control.ExamineAsync(context.RequestAborted))

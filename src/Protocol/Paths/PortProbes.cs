@@ -47,7 +47,8 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
 
         // One listener serves all peers.
         (NodeId first, IPAddress? address) = wanted.Peers.FirstOrDefault(peer => peer.Value is not null);
-        _run = new(request, wanted, Listen(first, address, wanted.ProbeId), timeOfDay, context.Now) { EndsAt = context.Now + Timeout };
+        _run = new(request, wanted, Listen(first, address, wanted.ProbeId), timeOfDay, context.Now);
+        _run.EndsAt = _run.IsComplete ? context.Now : context.Now + Timeout;
         foreach (NodeId peer in wanted.Peers.Keys)
         {
             Send(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, PaddingFor(peer)));
@@ -99,7 +100,7 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
         if (_run is { } run && run.Listener == listener)
         {
             run.Captured(captured.Sources);
-            if (captured.Read.IsLast)
+            if (captured.Read.IsLast || run.IsComplete)
             {
                 End(run.ToReports());
                 BeginNext();

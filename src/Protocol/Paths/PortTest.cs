@@ -14,6 +14,10 @@ internal sealed class PortTest(ulong request, TestPorts wanted, ListenerId liste
     /// <summary>Null once the listener is being read for the last time.</summary>
     public TimeSpan? EndsAt { get; set; }
 
+    /// <summary>Everything that the peers send has arrived, so waiting for the timeout would add nothing.</summary>
+    public bool IsComplete => _reports.All(one => one.Value is { Stream: true, DatagramIn: true, DatagramOut: not null }
+        && (one.Value.VxlanIn || AddressOf(one.Key) is null));
+
     /// <summary>Null for a host whose VXLAN port is not probed.</summary>
     public IPAddress? AddressOf(NodeId peer) => wanted.Peers.GetValueOrDefault(peer);
 

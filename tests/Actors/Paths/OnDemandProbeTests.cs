@@ -36,6 +36,14 @@ public sealed class OnDemandProbeTests : ActorTestKit
         Assert.Equal(new PortReport(Second.Id, true, true, true, true, true, NoOffset), Try());
 
     [Fact]
+    public void The_test_ends_as_soon_as_everything_has_arrived()
+    {
+        Begin(Second.Address);
+        Advance(TimeSpan.FromSeconds(1.1));
+        Assert.True(Assert.Single(_asker.ExpectMsg<PortReports>().Reports).VxlanIn);
+    }
+
+    [Fact]
     public void A_datagram_that_is_lost_on_its_way_out_is_told_from_one_that_is_lost_on_its_way_in()
     {
         _wire.Loses = (_, message) => message is PathAsk { PaddingBytes: 0 };
