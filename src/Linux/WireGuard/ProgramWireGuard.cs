@@ -34,7 +34,9 @@ public sealed class ProgramWireGuard : IWireGuard
         GC.KeepAlive(host);
         if (!result.IsSuccess)
         {
-            throw new IOException($"start {Program} {device.Name}: {result.Error.Trim()}");
+            // Its errors go to its standard output. The other has only nsenter's, or a banner about the kernel.
+            string cause = result.Output.Length > 0 ? result.Output : result.Error;
+            throw new IOException($"start {Program} {device.Name}: {cause.Trim()}");
         }
 
         // Wait for a reply before moving the device: until then wireguard-go looks it up by name in the original namespace.
