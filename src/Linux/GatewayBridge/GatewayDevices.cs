@@ -43,7 +43,7 @@ public sealed class GatewayDevices(GatewayHost host)
         };
         PlanDiffer.Apply(host.Netlink, result, new()
         {
-            Links = [bridge],
+            Links = [bridge.WithSubnetRoutes()],
             Sysctls = plan.Ipv6 is null ? [InterfaceIpv6.Off(bridge.Name)] : InterfaceIpv6.OnWithLoopback(bridge.Name),
         });
         int index = Links.Get(bridge.Name).Index;

@@ -90,7 +90,7 @@ public static class OverlayGateway
         ImmutableArray<SubnetAddress> addresses = [.. plan.Gateways.SelectMany(plan.AddressesOf)];
         PlanDiffer.Apply(netlink, result, new()
         {
-            Links = [new(link) { Addresses = addresses, PrunesAddress = _ => true }],
+            Links = [new PlannedLink(link) { Addresses = addresses, PrunesAddress = _ => true }.WithSubnetRoutes()],
             Sysctls = addresses.Any(own => own.IsIpv6) ? InterfaceIpv6.On(link) : [],
         });
     }

@@ -39,6 +39,9 @@ public sealed record NamespacePlan
 /// <summary>A link that must be up, with its addresses and the routes over it.</summary>
 public sealed record PlannedLink(string Name)
 {
+    /// <summary>The metric of the kernel's route to an IPv6 address's subnet.</summary>
+    private const uint Ipv6SubnetMetric = 256;
+
     /// <summary>Creates the link; null for a link that something else creates.</summary>
     public Action? Create { get; init; }
 
@@ -59,7 +62,14 @@ public sealed record PlannedLink(string Name)
     /// <summary>Selects the routes over this link that are removed unless the plan has them.</summary>
     public Predicate<Route>? PrunesRoute { get; init; }
 
+    /// <summary>The kernel adds the route to an address's subnet only once, so this restores a deleted one.</summary>
+    public PlannedLink WithSubnetRoutes() =>
+        this with { Routes = [.. Routes, .. Addresses.Where(own => own != Alone(own.Address)).Select(SubnetRouteOf)] };
+
     /// <summary>An address without a subnet around it.</summary>
     public static SubnetAddress Alone(IPAddress address) =>
         new(address, address.AddressFamily == AddressFamily.InterNetworkV6 ? 128 : 32);
+
+    private static Route SubnetRouteOf(SubnetAddress own) =>
+        own.IsIpv6 ? new(own.Subnet) { Metric = Ipv6SubnetMetric } : new(own.Subnet) { PreferredSource = own.Address };
 }

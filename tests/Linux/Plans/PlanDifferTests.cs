@@ -36,6 +36,24 @@ public sealed class PlanDifferTests
     }
 
     [PrivilegedFact]
+    public void The_deleted_route_to_the_subnet_of_an_address_is_restored()
+    {
+        using TestNamespace host = new("plan");
+        PlannedLink bridge = Bridge(host);
+        bridge = bridge with { Addresses = [.. bridge.Addresses, new(IPAddress.Parse("2001:db8::1"), 64)] };
+        NamespacePlan plan = new() { Links = [bridge.WithSubnetRoutes()] };
+        Assert.DoesNotContain(Apply(host, plan), edit => edit.Contains("route", StringComparison.Ordinal));
+
+        host.Execute("ip", "route", "delete", "192.0.2.0/24");
+        host.Execute("ip", "route", "delete", "2001:db8::/64");
+
+        Assert.Equal(2, Apply(host, plan).Count);
+        Assert.Contains("192.0.2.0/24 dev mn0", host.Execute("ip", "route"));
+        Assert.Contains("2001:db8::/64 dev mn0", host.Execute("ip", "-6", "route"));
+        Assert.Empty(Apply(host, plan));
+    }
+
+    [PrivilegedFact]
     public void A_new_address_survives_the_removal_of_the_former_one_in_its_subnet()
     {
         using TestNamespace host = new("plan");
