@@ -18,16 +18,16 @@ internal sealed class ContainerLookups(bool isDryRun)
     /// <summary>A container's rules name its neighbours, so a change concerns all containers of its networks.</summary>
     public void Follow(LocalContainers containers)
     {
-        HashSet<LocalContainer> changed = containers.ChangedSince(_containers);
+        ImmutableArray<LocalContainer> changed = containers.ChangedSince(_containers);
         HashSet<string> networks = [.. changed.SelectMany(one => one.Networks).Select(network => network.Name)];
-        LocalContainer[] former = [.. _containers.All.Where(changed.Contains)];
         _containers = containers;
-        foreach (EndpointId endpoint in former.SelectMany(one => one.Endpoints))
+        foreach (EndpointId endpoint in changed.SelectMany(one => one.Endpoints))
         {
             _byEndpoint.Remove(endpoint);
         }
 
-        Derive(one => changed.Contains(one) || one.Networks.Any(network => networks.Contains(network.Name)));
+        Derive(one => !one.Endpoints.All(_byEndpoint.ContainsKey)
+            || one.Networks.Any(network => networks.Contains(network.Name)));
     }
 
     /// <returns>Whether they differ from the last.</returns>

@@ -27,12 +27,11 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
     public LocalContainers WithUnattached() => this with { All = [.. All, .. Unattached] };
 
     /// <summary>The containers that only one of the two has. One that has changed is there in both versions.</summary>
-    public HashSet<LocalContainer> ChangedSince(LocalContainers former)
-    {
-        HashSet<LocalContainer> changed = new(All, ReferenceEqualityComparer.Instance);
-        changed.SymmetricExceptWith(former.All);
-        return changed;
-    }
+    public ImmutableArray<LocalContainer> ChangedSince(LocalContainers former) =>
+    [
+        .. former.All.Except<LocalContainer>(All, ReferenceEqualityComparer.Instance),
+        .. All.Except<LocalContainer>(former.All, ReferenceEqualityComparer.Instance),
+    ];
 
     public LocalContainer? With(EndpointId endpoint) => All.FirstOrDefault(one => one.Endpoints.Contains(endpoint));
 

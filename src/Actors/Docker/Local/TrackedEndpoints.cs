@@ -17,7 +17,7 @@ internal sealed class TrackedEndpoints
     private readonly Dictionary<EndpointId, string?> _told = [];
 
     /// <summary>The endpoints whose record or container has changed since <see cref="TakeEgressChanges"/>.</summary>
-    private readonly HashSet<EndpointId> _updated = [];
+    private readonly SortedSet<EndpointId> _updated = [];
 
     public MeshView? View { get; private set; }
 
