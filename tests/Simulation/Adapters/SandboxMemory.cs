@@ -18,11 +18,12 @@ internal sealed class SandboxMemory : ISandboxMemory
 }
 
 /// <summary>The file beside the store that remembers the last start (R9).</summary>
-internal sealed class StartWitness : IStartWitness
+/// <param name="isCut">Whether the daemon has died in a commit. Its code runs on here, but must change no file.</param>
+internal sealed class StartWitness(Func<bool> isCut) : IStartWitness
 {
     public uint Epoch { get; set; }
 
     public uint Read() => Epoch;
 
-    public void Write(uint epoch) => Epoch = epoch;
+    public void Write(uint epoch) => Epoch = isCut() ? Epoch : epoch;
 }

@@ -127,9 +127,7 @@ internal sealed partial class Host
     public void Erase()
     {
         ErasedKeys = Keys;
-
-        // A daemon that has died in the commit deletes no file.
-        StoreEraser.Erase(Disk, () => Witness.Epoch = IsCut ? Witness.Epoch : 0);
+        StoreEraser.Erase(Disk, () => Witness.Write(0));
         _lastEpoch = 0;
         _snapshot = null;
     }

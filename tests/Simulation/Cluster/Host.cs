@@ -67,7 +67,7 @@ internal sealed partial class Host
 
     public Disk Disk { get; } = new();
 
-    public StartWitness Witness { get; } = new();
+    public StartWitness Witness => field ??= new(() => IsCut);
 
     public OverlayKernel Kernel { get; } = new();
 

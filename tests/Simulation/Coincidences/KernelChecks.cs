@@ -33,6 +33,10 @@ internal static class KernelChecks
     public static IEnumerable<IngressTarget> TargetsOf(Host host, int port) =>
         host.Ingress.Routes.Where(route => route.Port == port).SelectMany(route => route.Targets);
 
+    /// <summary>A public host opens no port for a private one unless a label names it (I19).</summary>
+    public static bool KeepsPortsClosed(Host host, Host owner) =>
+        !LocalUnderlay.IsPrivate(host.Address.Address) && LocalUnderlay.IsPrivate(owner.Address.Address);
+
     /// <summary>The addresses to which a kernel sends containers' packets in clear, or accepts them from.</summary>
     public static IEnumerable<IPAddress> ClearPeers(Host host)
     {
@@ -126,7 +130,7 @@ internal static class KernelChecks
 
         bool hasEntry = EntriesOf(host).Any(entry => entry.Endpoint == container.Endpoint);
         Require(hasEntry, "I2", $"{host.Name} has no overlay entry for {peer.Name}");
-        if (!LocalUnderlay.IsPrivate(host.Address.Address) && LocalUnderlay.IsPrivate(peer.Address.Address))
+        if (KeepsPortsClosed(host, peer))
         {
             Require(!TargetsOf(host, port).Any(), "I19", $"the public {host.Name} opens port {port} of {peer.Name}");
             return;

@@ -65,7 +65,9 @@ internal static class NetworkCommands
     public static readonly OperatorCommand IngressRun = new(
         "docker run --label meshnet.ingress",
         OperatedMesh.Always(mesh => mesh.Serve(mesh.Author, Port)),
-        (_, host) => KernelChecks.TargetsOf(host, Port).Any())
+        (mesh, host) => KernelChecks.KeepsPortsClosed(host, mesh.Author)
+            ? host.Ingress.Routes.Any(route => route is { Port: Port, Exclusion: not null })
+            : KernelChecks.TargetsOf(host, Port).Any())
     {
         Lifetime = Lifetime.WithAuthor,
     };
