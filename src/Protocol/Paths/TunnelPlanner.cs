@@ -7,8 +7,14 @@ namespace MeshNet.Protocol.Paths;
 /// </summary>
 public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
 {
+    /// <summary>
+    /// The inner tunnel passes no NAT, so its keepalives only renew the session. That lasts 180 s, and a packet from
+    /// either end renews it after 165 s, which is when the third of these is sent.
+    /// </summary>
+    private static readonly TimeSpan s_innerKeepalive = TimeSpan.FromSeconds(56);
+
     /// <summary>A keepalive restarts its receiver's timer, so the end with this interval sends none.</summary>
-    private static readonly TimeSpan s_laterKeepalive = WireGuardPeer.NatKeepalive + TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_laterKeepalive = s_innerKeepalive + TimeSpan.FromSeconds(5);
 
     private readonly HostPaths _paths = new(view);
 
@@ -131,7 +137,7 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
         };
 
         // The session begins when a path comes up, and is kept alive, so that a move to a relay needs no handshake.
-        TimeSpan keepalive = view.Self < host ? WireGuardPeer.NatKeepalive : s_laterKeepalive;
+        TimeSpan keepalive = view.Self < host ? s_innerKeepalive : s_laterKeepalive;
         return ChoiceOf(host).ConnectedAt is { } at
             ? peer with { Dial = new(peer.Endpoint, at), Keepalive = keepalive }
             : peer;
