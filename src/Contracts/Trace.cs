@@ -41,6 +41,9 @@ public sealed record TraceConnection(string Port, bool Allowed)
 
     /// <summary>Why the attempt failed; otherwise null.</summary>
     public string? Error { get; init; }
+
+    /// <summary>The attempt failed because the source has no route to the address, so nothing was sent.</summary>
+    public bool Unrouted { get; init; }
 }
 
 /// <param name="Backends">The containers that get its connections, except the client itself.</param>

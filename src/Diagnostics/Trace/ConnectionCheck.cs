@@ -63,6 +63,12 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
             return new(TraceStep.Of(from.Node, matter, seen, null) with { Address = attempt.Address });
         }
 
+        if (attempt is { Unrouted: true, Address: { } unrouted })
+        {
+            Problem unsent = TraceProblems.Unrouted.Raise(from.Name, (from.Name, unrouted));
+            return new(TraceStep.Of(from.Node, matter, "", unsent));
+        }
+
         if (attempt is { Error: { } error, Address: { } address })
         {
             Problem failed = TraceProblems.ConnectionFailed.Raise(to.Name, (from.Name, to.Name, address, error));

@@ -3,6 +3,7 @@ using MeshNet.Contracts;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
+using MeshNet.Linux.RtNetlink;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Diagnostics.Trace;
@@ -62,7 +63,8 @@ public sealed class ConnectionProbe(
         }
         catch (SocketException failure)
         {
-            return tried with { Error = failure.Message.ToLowerInvariant() };
+            bool isUnrouted = RouteView.InterfaceTo(client.Netlink, server.Address).Length == 0;
+            return tried with { Error = failure.Message.ToLowerInvariant(), Unrouted = isUnrouted };
         }
         catch (OperationCanceledException)
         {

@@ -148,6 +148,11 @@ public static class TraceProblems
         new("connection-failed", Severity.Critical, "{client} cannot connect to {peer} at {address}: {error}",
             Remedy.Steps("check that the server listens there, and that no firewall in or before {peer} blocks it"));
 
+    public static readonly ProblemType<(string client, string address)> Unrouted = new(
+        ConnectionFailed, "{client} has no route to {address}, so nothing was sent",
+        Remedy.Steps("see 'ip route' in {client}. Restarting a container restores a deleted default route; it gets "
+            + "none from an internal network, or for an IP version that its networks lack"));
+
     public static readonly ProblemType<(string site, string outcome, string advice)> SiteFails = new(
         "site-fails", Severity.Critical, "the port is reached, but {site} {outcome}", Remedy.Steps("{advice}"))
     {
@@ -174,7 +179,9 @@ public static class TraceProblems
         "pings-lost", Severity.Critical, "{loss}, although no fault was found on the path", Remedy.Fix("systemctl restart meshnet"));
 
     public static readonly ProblemType<(string outcome, string host, string error)> HostSilent = new(
-        "host-report-missing", Severity.Warning, "{outcome}{host} did not report its state: {error}", Remedy.Fix("systemctl restart meshnet"));
+        "host-report-missing", Severity.Warning, "{outcome}{host} did not report its state: {error}",
+        Remedy.Steps("check its daemon with 'systemctl status meshnet'. If that runs, 'meshnet doctor' tests whether a "
+            + "firewall blocks gossip"));
 
     public static readonly ProblemType<(string outcome, string host, string error)> SiteSilent = new(
         HostSilent, "{outcome}{host} did not report its state: {error}", Remedy.Steps("check that its daemon runs, and that of an open host, which relays gossip between sites"));

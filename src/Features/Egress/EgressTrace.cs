@@ -104,7 +104,7 @@ internal sealed class EgressTrace : IFeatureTrace
         TraceEnd from = ends.From;
         (TraceConnection? attempt, string silence) =
             await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port).ConfigureAwait(false);
-        if (attempt?.Error is { } failure && answer.Exit is { } exit)
+        if (attempt is { Error: { } failure, Unrouted: false } && answer.Exit is { } exit)
         {
             Problem? broken = await EdgeTrace.FindFaultAsync(hosts, from, exit).ConfigureAwait(false);
             broken ??= answer.ExitUnreachable ? EgressProblems.ExitDead.Raise(exit, exit) : null;
@@ -117,8 +117,9 @@ internal sealed class EgressTrace : IFeatureTrace
         }
 
         ConnectionCheck check = ConnectionCheck.Of(from, ends.To, ends.Port!, attempt, silence);
+        string? passed = attempt is { Unrouted: true } ? null : answer.Exit;
         TraceStep connection =
-            await EgressObstacles.ExplainAsync(hosts, ends, check.Step, answer.Exit).ConfigureAwait(false);
+            await EgressObstacles.ExplainAsync(hosts, ends, check.Step, passed).ConfigureAwait(false);
         return TraceRun.Report(ends, [list, connection], [], check.Unverified);
     }
 

@@ -36,6 +36,9 @@ public sealed class EgressListTests(EgressListTests.Sites sites) : NatTest(sites
         (await Nat[Home].MeshNet("trace", "nas", Outside)).Complains("name a port");
         Assert.Contains(Outside, await Nat[Edge].AskMesh("survey/refusals"), StringComparison.Ordinal);
         await Shows(Home, "curl -s --unix-socket /run/meshnet/meshnet.sock localhost/metrics", $"=\"{Outside}\"");
+
+        await Shell(Home, "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' app) ip route del default");
+        (await Nat[Home].MeshNet("trace", "app", $"{Outside}:80")).Complains($"app has no route to {Outside}:80");
     }
 
     [Fact]

@@ -106,6 +106,7 @@ public sealed class TraceCheckTests
         TraceStep silent = First(Web, null)!;
         Assert.Equal("host2", silent.Node);
         Assert.Contains("the containers reach each other, but host2 did not report its state: no answer", silent.Fault!.What, StringComparison.Ordinal);
+        Assert.Contains("firewall", silent.Fault.Repair, StringComparison.Ordinal);
         Assert.StartsWith("host2 did not report", First(Tried(Web, Open with { Stream = false }), null)!.Fault!.What, StringComparison.Ordinal);
         TraceHalf ill = Web with { Container = Web.Container with { IsUp = false } };
         Assert.Contains("eth0 of web is down", First(ill, null)!.Fault!.What, StringComparison.Ordinal);
