@@ -8,11 +8,11 @@ namespace MeshNet.Docker.Engine;
 public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
 {
     /// <summary>One process of each container, so that all are read only after a container has come or gone.</summary>
-    private volatile Dictionary<string, Witness> _known = [];
+    private volatile Dictionary<string, ContainerProcess> _known = [];
 
     public IReadOnlySet<string> FindRunning(IReadOnlyCollection<string> containerIds)
     {
-        Dictionary<string, Witness> known = _known;
+        Dictionary<string, ContainerProcess> known = _known;
         if (!containerIds.All(id => known.GetValueOrDefault(id) is { IsAlive: true }))
         {
             _known = known = Scan();
@@ -21,9 +21,9 @@ public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
         return containerIds.Where(known.ContainsKey).ToHashSet(StringComparer.Ordinal);
     }
 
-    private Dictionary<string, Witness> Scan()
+    private Dictionary<string, ContainerProcess> Scan()
     {
-        Dictionary<string, Witness> found = new(StringComparer.Ordinal);
+        Dictionary<string, ContainerProcess> found = new(StringComparer.Ordinal);
         foreach (string process in Directory.EnumerateDirectories(root).Where(path => Path.GetFileName(path).All(char.IsAsciiDigit)))
         {
             foreach (Match id in ContainerId().Matches(CgroupsOf(process)).Where(id => !found.ContainsKey(id.Value)))
@@ -65,7 +65,7 @@ public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
     private static partial Regex ContainerId();
 
     /// <param name="Mounts">Its mount namespace, which is cheaper to read than its cgroups.</param>
-    private sealed record Witness(string Process, string? Mounts)
+    private sealed record ContainerProcess(string Process, string? Mounts)
     {
         public bool IsAlive => Mounts is not null && MountsOf(Process) == Mounts;
     }

@@ -66,7 +66,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
             Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
             bool wasHolding = _hold.IsActive();
             FilteredLink[] links = [.. plan.Filtered, .. FindRoutedLinks(plan)];
-            IEnumerable<int> listed = _links.BeginPass(comparesAll);
+            int[] listed = _links.BeginPass(comparesAll);
             foreach (FilteredLink filtered in _links.NewFirst(links))
             {
                 if (_links.Ensure(filtered, plan, result))
@@ -76,7 +76,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
                 }
             }
 
-            ImmutableArray<int> withTables = [.. listed];
+            ImmutableArray<int> withTables = _links.WithWritten(listed);
             HoldRestoredLinks(plan, [.. withTables], comparesAll);
             _hold.Release(plan.Open);
             if (plan.HoldsNewLinks || (wasHolding && withRules.Count < links.Length))

@@ -40,18 +40,21 @@ internal sealed class LinkFilters(RoutingNetlink host, TimeProvider clock)
 
     /// <summary>The links that have a table, or had one before a flush.</summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public ImmutableArray<int> List() => [.. ListTables().Union(_written.Keys)];
+    public ImmutableArray<int> List() => WithWritten(ListTables());
+
+    /// <summary>Adds the links whose table this process has written, which spares a second listing.</summary>
+    public ImmutableArray<int> WithWritten(IEnumerable<int> listed) => [.. listed.Union(_written.Keys)];
 
     /// <summary>Chooses the links that <see cref="Ensure"/> must read although their list is unchanged.</summary>
     /// <param name="comparesAll">False chooses only those whose table is gone.</param>
-    /// <returns>What <see cref="List"/> would, also after this pass has written tables.</returns>
+    /// <returns>The links that have a table now.</returns>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public IEnumerable<int> BeginPass(bool comparesAll)
+    public int[] BeginPass(bool comparesAll)
     {
         int[] present = [.. ListTables()];
         HashSet<int> trusted = [.. comparesAll ? FindUntouched() : present];
         Array.ForEach([.. _compared.Keys.Where(link => !trusted.Contains(link))], link => _compared.Remove(link));
-        return present.Union(_written.Keys);
+        return present;
     }
 
     /// <summary>Links that have no table yet come first, because their containers are waiting.</summary>

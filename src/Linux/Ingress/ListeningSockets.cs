@@ -80,25 +80,27 @@ public static class ListeningSockets
 
     private static ImmutableArray<TcpSocket> ReadTcpTables() =>
     [
-        .. from line in TablesOf("tcp").SelectMany(File.ReadLines)
-           let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-           where row.Length > 3
-           let own = EndPointOf(row[1])
-           let peer = EndPointOf(row[2])
-           where own is not null && peer is not null
-           select new TcpSocket(own, peer, row[3] == Listening),
+        .. TablesOf("tcp").SelectMany(file => ParseRows(File.ReadLines(file)))
+            .Select(row => new TcpSocket(row.Own, row.Peer, row.State == Listening)),
     ];
 
     /// <summary>The kernel lists TCP's listeners before the connections, which may be many.</summary>
     internal static IEnumerable<IPEndPoint> Parse(IEnumerable<string> lines, string protocol)
     {
-        IEnumerable<string[]> rows = lines.Skip(1)
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        IEnumerable<string[]> servers = protocol == "tcp"
-            ? rows.TakeWhile(row => row is [_, _, _, Listening, ..])
-            : rows.Where(row => row is [_, _, _, Unconnected, ..]);
-        return servers.Select(row => EndPointOf(row[1])).OfType<IPEndPoint>();
+        IEnumerable<Row> servers = protocol == "tcp"
+            ? ParseRows(lines).TakeWhile(row => row.State == Listening)
+            : ParseRows(lines).Where(row => row.State == Unconnected);
+        return servers.Select(row => row.Own);
     }
+
+    private static IEnumerable<Row> ParseRows(IEnumerable<string> lines) =>
+        from line in lines.Skip(1)
+        let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        where fields.Length > 3
+        let own = EndPointOf(fields[1])
+        let peer = EndPointOf(fields[2])
+        where own is not null && peer is not null
+        select new Row(own, peer, fields[3]);
 
     /// <summary>The kernel writes an address as 32-bit words in its own byte order.</summary>
     private static IPEndPoint? EndPointOf(string text)
@@ -113,4 +115,6 @@ public static class ListeningSockets
         IPAddress address = new([.. numbers.SelectMany(BitConverter.GetBytes)]);
         return new(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, Convert.ToUInt16(port, 16));
     }
+
+    private sealed record Row(IPEndPoint Own, IPEndPoint Peer, string State);
 }
