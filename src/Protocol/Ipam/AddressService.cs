@@ -7,8 +7,13 @@ namespace MeshNet.Protocol.Ipam;
 public sealed class AddressService(
     MeshContext context, PoolService pools, NetworkService networks, NetworkBindings bindings)
 {
+    private const string FormerIdAdvice =
+        "this host's former id keeps its addresses until you run 'meshnet rejoin' here";
+
     private readonly FirstAddresses _firsts = new(context);
     private readonly Exhaustion _exhaustion = new(context);
+
+    private bool AwaitsRejoin => context.Former is { IsClone: false, Endpoints: null };
 
     /// <summary>At start, when all networks are loaded.</summary>
     public void Load() => _firsts.Load();
@@ -342,6 +347,10 @@ public sealed class AddressService(
             allocator.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
             done(address, "");
         }
+        else if (AwaitsRejoin && context.Table.Endpoints(id).At(address).Any(one => one.Owner == context.Former!.Id))
+        {
+            done(null, $"address {Text(id, address)} is in use: {FormerIdAdvice}");
+        }
         else if (ours || IsTakenOutOfReach(id, address))
         {
             done(null, DescribeUse(id, address));
@@ -377,9 +386,7 @@ public sealed class AddressService(
         else
         {
             string where = allocator.IsLimited ? $" in its range {string.Join(", ", allocator.Ranges)}" : "";
-            string why = context.Former is { IsClone: false, Endpoints: null }
-                ? "this host's former id keeps its addresses until you run 'meshnet rejoin' here"
-                : refusal ?? "another container took the last one";
+            string why = AwaitsRejoin ? FormerIdAdvice : refusal ?? "another container took the last one";
             done(null, $"{title} has no free address{where}: {why} ({_exhaustion.Describe(id, allocator)})");
         }
     }

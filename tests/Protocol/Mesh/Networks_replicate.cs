@@ -91,6 +91,22 @@ public sealed class Networks_replicate
         Assert.Equal("address 172.30.0.77 is in use by a on host2", refused.Reason);
     }
 
+    [Theory]
+    [InlineData(false, "run 'meshnet rejoin' here")]
+    [InlineData(true, "is in use by a on host2")]
+    public void An_address_of_the_former_id_is_refused_with_the_command_that_frees_it(bool isClone, string expected)
+    {
+        StateMachineCluster cluster = new(2);
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        Assert.True(Ipv4.TryParse("172.30.0.77", out uint wanted));
+        Assert.IsType<EndpointBound>(cluster.Run(1, id, "demo", "a", wanted));
+        MemoryStore disk = cluster.Copy(0);
+        disk.Commit([new FormerSelf(cluster.Nodes[1], cluster.Nodes[0], isClone, []).ToRow()]);
+        cluster.StartFrom(cluster.Nodes[0], disk);
+
+        Assert.EndsWith(expected, Assert.IsType<Refused>(cluster.Run(0, id, "demo", "b", wanted)).Reason);
+    }
+
     [Fact]
     public void Removing_is_refused_while_another_host_has_endpoints_and_works_after()
     {
