@@ -21,6 +21,9 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private AddressTurn? _lastTurn;
     private string? _importing;
 
+    /// <summary>This host's endpoints in the first view. Every feature reads them all before it serves a join.</summary>
+    private (int Endpoints, TimeSpan Until) _adoption;
+
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null while calls wait.</summary>
     private object? _meshState;
 
@@ -39,6 +42,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     public IStash Stash { get; set; } = null!;
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart()
     {
@@ -110,9 +115,21 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             Become(Waiting);
             Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
         });
-        Receive<MeshView>(view => _view = view);
+        Receive<MeshView>(OnView);
         Receive<Importing>(importing => { _importing = importing.Network; });
         Receive<RunningContainers>(running => { _isEngineConnected = !running.IsStale; });
+    }
+
+    private void OnView(MeshView view)
+    {
+        if (_view is null)
+        {
+            IEnumerable<EndpointView> all = view.Networks.Values.SelectMany(network => network.Endpoints.Values);
+            int own = all.Count(one => one.Owner == view.Self);
+            _adoption = (own, Now + (_options.Timeout * PluginOptions.TimeoutsMax));
+        }
+
+        _view = view;
     }
 
     /// <summary>
@@ -187,7 +204,8 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             return;
         }
         IActorRef caller = Sender;
-        PluginOptions options = _options.Behind(underWay);
+        int adopted = Now < _adoption.Until ? _adoption.Endpoints : 0;
+        PluginOptions options = _options.Behind(underWay + adopted);
         Context.ActorOf(PropsFactory.Create(
             () => new JoinRequestActor(mesh, _engine, _processes, options, join, caller)));
     }

@@ -23,7 +23,9 @@ public sealed class PluginCalls(IActorRef plugin, TimeSpan timeout) : IPluginCal
         {
             long successes = Interlocked.Read(ref _successes);
             answer = await WaitAsync(answering, cancellationToken);
-            bool isStalled = successes == Interlocked.Read(ref _successes);
+
+            // Each step of a join has a timeout of its own, which grows with the work that is ahead of it.
+            bool isStalled = question is not JoinSandbox && successes == Interlocked.Read(ref _successes);
             if (answer is null && (timeouts == PluginOptions.TimeoutsMax || isStalled))
             {
                 ReleaseLatePool(answering);

@@ -191,6 +191,24 @@ public sealed class PluginJoinTests : PluginTestKit
         Assert.Equal(50, reasons.Count(reason => reason.Contains("within 54 s", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(0, "within 36 s")]
+    [InlineData(60, "within 9 s")]
+    public void Just_after_a_start_a_join_waits_behind_the_containers_that_run(int secondsAfterStart, string expected)
+    {
+        MeshView empty = Mesh.Empty.With(Mesh.Network(Demo, "demo"));
+        View = Enumerable.Range(1, 30)
+            .Aggregate(empty, (view, number) => view.WithEndpoint(Demo, new((UInt128)number), Web, $"web{number}"));
+        MakeInside();
+        Advance(TimeSpan.FromSeconds(secondsAfterStart));
+        Answers[typeof(PrepareLink)] = _ => null;
+
+        Ask(Join);
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Contains(expected, ExpectMsg<Refused>().Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_join_that_docker_repeats_meets_the_same_answer()
     {

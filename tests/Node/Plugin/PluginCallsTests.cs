@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using MeshNet.Actors;
+using MeshNet.Actors.Plugin;
 using MeshNet.Docker.Plugin;
 
 namespace MeshNet.Node.Tests.Plugin;
@@ -74,6 +75,18 @@ public sealed class PluginCallsTests : IDisposable
 
         PluginException refusal = await Assert.ThrowsAsync<PluginException>(() => queued);
         Assert.Contains("within 6 s", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_join_waits_although_no_other_call_succeeds()
+    {
+        PluginCalls calls = new(_plugin, TimeSpan.FromMilliseconds(100));
+        JoinSandbox join = new("demo", new(1), "1", "/run/netns/a", []);
+
+        Task<SandboxJoined> call = calls.AskAsync<SandboxJoined>(join, CancellationToken.None);
+
+        PluginException refusal = await Assert.ThrowsAsync<PluginException>(() => call);
+        Assert.Contains("within 0.6 s", refusal.Message, StringComparison.Ordinal);
     }
 
     private async Task<(object Message, IActorRef Sender)> Next() => await _heard.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
