@@ -81,7 +81,8 @@ public static class DockerProblems
         "container {container} is cut off from network {network}, because this host was removed from the mesh and rejoined, or has lost its state database",
         Remedy.Fix("docker restart {container}"))
     {
-        Help = "Only a restart gives the container a new interface.",
+        Help = "After `meshnet rejoin`, the daemon connects such containers again by itself, one at a time. "
+            + "Otherwise only a restart gives the container a new interface.",
     };
 
     public static readonly ProblemType<(string container, string network, string command)> NetworkLost = new(

@@ -22,10 +22,14 @@ public static class ProblemFilter
         return
         [
             .. lasting.Concat(board.Notices.Where(notice => !keys.Contains(notice.Key)))
-                .Where(problem => !active[problem.Type.Code].Any(
-                    cause => !cause.IsPerSubject || subjects[KindOf(cause.Cause)].Contains(problem.Subject)))
+                .Where(problem => !active[problem.Type.Code].Any(cause => Explains(cause, problem)))
                 .OrderByDescending(problem => problem.Type.Severity),
         ];
+
+        // A subject such as "web meshnet.allow" is a part of "web".
+        bool Explains(ProblemCause cause, Problem effect) =>
+            !cause.IsPerSubject || subjects[KindOf(cause.Cause)].Any(
+                subject => $"{effect.Subject} ".StartsWith($"{subject} ", StringComparison.Ordinal));
     }
 
     private static (string, Severity) KindOf(ProblemType type) => (type.Code, type.Severity);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Health;
 using MeshNet.Daemon.Health;
@@ -46,6 +47,18 @@ public sealed class ProblemFilterTests : IDisposable
 
         new ProblemReporter(_system).Report(problem);
         Assert.Equal(Severity.Critical, Assert.Single(ProblemFilter.Shown(board, [])).Type.Severity);
+    }
+
+    [Fact]
+    public void A_container_that_is_cut_off_is_not_advised_to_drop_its_policy()
+    {
+        Problem cutOff = DockerProblems.CutOff.Raise("web", ("web", "demo"));
+
+        Assert.Equal(
+            ["container-cut-off web", "label-invalid web2 meshnet.allow"], Shown(cutOff, Idle("web"), Idle("web2")));
+
+        static Problem Idle(string name) => (LabelProblems.IgnoredWithoutNetwork with { Delay = TimeSpan.Zero })
+            .Raise($"{name} meshnet.allow", (name, "it does nothing"));
     }
 
     [Fact]
