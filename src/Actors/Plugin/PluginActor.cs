@@ -21,7 +21,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private AddressTurn? _lastTurn;
     private string? _importing;
 
-    /// <summary>This host's endpoints in the first view. Every feature reads them all before it serves a join.</summary>
+    /// <summary>This host's endpoints in the first view. The features read them all before serving a join.</summary>
     private (int Endpoints, TimeSpan Until) _adoption;
 
     /// <summary>The last <see cref="MeshEntered"/> or <see cref="MeshAbsent"/>; null while calls wait.</summary>
