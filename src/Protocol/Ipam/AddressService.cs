@@ -349,7 +349,7 @@ public sealed class AddressService(
         }
         else if (AwaitsRejoin && context.Table.Endpoints(id).At(address).Any(one => one.Owner == context.Former!.Id))
         {
-            done(null, $"address {Text(id, address)} is in use: {FormerIdAdvice}");
+            done(null, $"{DescribeUse(id, address)}: {FormerIdAdvice}");
         }
         else if (ours || IsTakenOutOfReach(id, address))
         {

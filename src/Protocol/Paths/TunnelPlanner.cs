@@ -9,7 +9,7 @@ public sealed class TunnelPlanner(MeshView view, TunnelChoices choices)
 {
     /// <summary>
     /// The inner tunnel passes no NAT, so its keepalives only renew the session. That lasts 180 s, and a packet from
-    /// either end renews it after 165 s, which is when the third of these is sent.
+    /// either end renews it once it is 165 s old. The third keepalive comes between the two.
     /// </summary>
     private static readonly TimeSpan s_innerKeepalive = TimeSpan.FromSeconds(56);
 
