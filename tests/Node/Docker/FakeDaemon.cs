@@ -45,6 +45,8 @@ internal sealed class FakeDaemon : IAsyncDisposable
     /// <summary>The product's own way to this daemon.</summary>
     public EngineAdapter Engine(EngineLimits? limits = null)
     {
+        // On a busy machine, compiling the first call can take longer than the daemon waits for an inspection.
+        limits ??= new() { Inspect = TimeSpan.FromSeconds(30) };
         DockerClient client = EngineClient.Open(SocketPath, limits);
         _clients.Add(client);
         return new(client, TimeProvider.System);
