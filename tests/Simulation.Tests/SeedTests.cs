@@ -68,6 +68,7 @@ public sealed class SeedTests
     [InlineData(330799075, 4, true)] // A host leaves while the peer with the smallest id is in a join that fails.
     [InlineData(889335691, 9)] // A rotation leaves out two voters, which restart and reach each other.
     [InlineData(594196278, 3)] // A clone dies in the commit of its first start under a new id.
+    [InlineData(89345797, 3, true)] // Two hosts hold different records of their only relay, which was restored.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

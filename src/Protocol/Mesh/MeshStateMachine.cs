@@ -235,7 +235,7 @@ public sealed class MeshStateMachine
 
     /// <summary>Sets the reachable peers, for requests, pushes and anti-entropy. It never deletes records (I2).</summary>
     /// <param name="displaced">Nodes whose underlay address now belongs to another: nothing may point there for them (R22).</param>
-    /// <param name="dead">Nodes that membership has declared dead: shared names prefer the containers of the others.</param>
+    /// <param name="dead">Nodes that are dead or in quarantine: shared names prefer the others' containers.</param>
     public void SetPeers(ImmutableArray<NodeId> peers, TimeSpan now, ImmutableSortedSet<NodeId>? displaced = null, ImmutableSortedSet<NodeId>? dead = null)
     {
         _context.Now = now;
@@ -244,6 +244,7 @@ public sealed class MeshStateMachine
         _context.Table.Displaced = displaced ?? [];
         NodeId[] fresh = [.. peers.Except(_replicator.Peers)];
         _replicator.Peers = peers;
+        _replicator.Quarantined = _dead.Intersect(peers);
         _context.Acknowledgements.Peers = peers;
         _context.Requester.Peers = [.. peers.Where(peer => !_context.Epochs.IsRemoved(peer))];
         _replicator.Meet(fresh, Pace.IsChurning(now));

@@ -20,17 +20,11 @@ public sealed class Replicator(
 
     private static readonly TimeSpan RoutineDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>An owner's digest that its own push has overtaken looks like a loss, so the owner must report the same version for this long.</summary>
-    private static readonly TimeSpan LossConfirmation = TimeSpan.FromSeconds(5);
-
     /// <summary>The watermark of this node's own log at start.</summary>
     private readonly LogVersion _ownAtStart = replicas.Own.Watermark;
 
     /// <summary>Until then a host at its first start counts as new. A join takes no longer.</summary>
     private readonly TimeSpan _newUntil = now + TimeSpan.FromSeconds(30);
-
-    /// <summary>Nodes that hold less of their own log than we do: their disk was rolled back, so they cannot repair the rest.</summary>
-    private readonly SortedDictionary<NodeId, (LogVersion Reported, TimeSpan Since, bool IsConfirmed)> _lostByOwner = [];
 
     private TimeSpan _now = now;
     private TimeSpan _nextRound;
@@ -55,6 +49,9 @@ public sealed class Replicator(
     public event Action<NodeId, Digest>? DigestReceived;
 
     public IReadOnlyList<NodeId> Peers { get; set; } = [];
+
+    /// <summary>The peers whose own copy of their log cannot be trusted, as after a disk rollback (R9).</summary>
+    public ImmutableSortedSet<NodeId> Quarantined { get; set; } = [];
 
     /// <summary>The members, perhaps this node too, whose heartbeats bring their root hashes to their relays.</summary>
     public ImmutableSortedSet<NodeId> Watched { get; set; } = [];
@@ -360,11 +357,6 @@ public sealed class Replicator(
             outbox.Send(from, new LogPull(theirs.Owner, ours, Whole: false));
         }
 
-        if (from == theirs.Owner)
-        {
-            NoteLoss(from, theirs.Watermark, ours);
-        }
-
         return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, theirs, log) : behind;
     }
 
@@ -377,9 +369,9 @@ public sealed class Replicator(
             return true;
         }
 
-        if (Peers.Contains(theirs.Owner))
+        if (PeerToCompareWith(from, theirs.Owner) is { } peer)
         {
-            outbox.Send(theirs.Owner, replicas.DigestOf(theirs.Owner));
+            outbox.Send(peer, replicas.DigestOf(theirs.Owner));
         }
 
         return false;
@@ -389,28 +381,35 @@ public sealed class Replicator(
         theirs.Owner == replicas.Own.Owner
         || (replicas.Log(theirs.Owner) is { } log && (log.Watermark > theirs.Watermark || log.State == theirs));
 
-    private void NoteLoss(NodeId owner, LogVersion reported, LogVersion ours)
-    {
-        if (reported < ours)
-        {
-            TimeSpan since = _lostByOwner.TryGetValue(owner, out (LogVersion Reported, TimeSpan Since, bool) known) && known.Reported == reported ? known.Since : _now;
-            _lostByOwner[owner] = (reported, since, _now - since >= LossConfirmation);
-        }
-        else
-        {
-            _lostByOwner.Remove(owner);
-        }
-    }
-
     /// <summary>
-    /// At equal versions the owner's content wins. If the owner has lost it or is away, the larger hash wins, so that
-    /// all agree.
+    /// At equal versions the owner's content wins. If the owner is away or in quarantine, the larger hash among the
+    /// other hosts wins, so that they all agree.
     /// </summary>
     private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours)
     {
+        bool isQuarantined = Quarantined.Contains(theirs.Owner);
+        if (from == theirs.Owner)
+        {
+            return !isQuarantined;
+        }
+
         bool isAway = theirs.Owner != replicas.Own.Owner && !Peers.Contains(theirs.Owner);
-        bool isUndecided = isAway || _lostByOwner.GetValueOrDefault(theirs.Owner).IsConfirmed;
-        return from == theirs.Owner || (isUndecided && theirs.ContentHash > ours.Hash);
+        return (isAway || isQuarantined) && theirs.ContentHash > ours.Hash;
+    }
+
+    /// <summary>
+    /// The owner, unless it is in quarantine. Then each of its digests starts a comparison with another peer, because
+    /// the hosts for which it relays otherwise compare only with it.
+    /// </summary>
+    private NodeId? PeerToCompareWith(NodeId from, NodeId owner)
+    {
+        if (!Quarantined.Contains(owner))
+        {
+            return Peers.Contains(owner) ? owner : null;
+        }
+
+        NodeId[] others = [.. Peers.Where(peer => peer != owner)];
+        return from == owner && others.Length > 0 ? others[random.Next(others.Length)] : null;
     }
 
     /// <summary>Sends the logs that are missing from the peer's digest.</summary>

@@ -99,8 +99,11 @@ public sealed class Rollbacks_are_noticed
         Assert.Equal(cluster.Nodes[0], Assert.Single(cluster.Machine(1).Outbox.Effects.OfType<Effect.Send>()).To);
     }
 
-    [Fact]
-    public void Replicas_that_differ_become_alike_when_their_owner_has_lost_what_they_hold()
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Replicas_that_differ_become_alike_when_their_owner_has_lost_what_they_hold(bool writesAgain, bool relays)
     {
         StateMachineCluster cluster = new(3);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
@@ -116,11 +119,27 @@ public sealed class Rollbacks_are_noticed
         cluster.Pass(TimeSpan.FromSeconds(5));
         Assert.NotEqual(HashOfFirst(cluster, 1), HashOfFirst(cluster, 2));
         cluster.StartFrom(cluster.Nodes[0], old);
+        if (writesAgain)
+        {
+            // The owner's log then reaches a later version than the replicas, which catch up with it.
+            cluster.Pass(TimeSpan.FromSeconds(10));
+            Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "new"));
+        }
+
+        if (relays)
+        {
+            cluster.Machine(1).SetWatched([cluster.Nodes[1], cluster.Nodes[2]]);
+            cluster.Machine(2).SetWatched([cluster.Nodes[1], cluster.Nodes[2]]);
+            cluster.Pass(TimeSpan.FromSeconds(2));
+        }
+
         cluster.Heal();
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.AnnounceQuarantine(0);
         cluster.Pass(TimeSpan.FromSeconds(30));
 
-        Assert.Contains("quarantine", cluster.Machine(0).Quarantine, StringComparison.Ordinal);
         Assert.Equal(HashOfFirst(cluster, 1), HashOfFirst(cluster, 2));
+        Assert.NotEqual(HashOfFirst(cluster, 0), HashOfFirst(cluster, 1));
     }
 
     [Fact]

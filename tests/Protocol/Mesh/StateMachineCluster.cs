@@ -192,6 +192,16 @@ internal sealed class StateMachineCluster
     public void SetPeers(int index, params int[] peers) =>
         Machine(index).SetPeers([.. peers.Select(peer => Nodes[peer])], Now);
 
+    /// <summary>Tells the other nodes of a quarantine, as membership does.</summary>
+    public void AnnounceQuarantine(int index)
+    {
+        Assert.NotNull(Machine(index).Quarantine);
+        foreach (NodeId node in Nodes.Where(node => node != Nodes[index]))
+        {
+            _brains[node].SetPeers([.. Nodes.Where(other => other != node)], Now, dead: [Nodes[index]]);
+        }
+    }
+
     public NetworkId MakeNetwork(int index, string name, string subnet = "", NetworkTraits traits = default)
     {
         string engineId = $"engine-{index}-{name}";
