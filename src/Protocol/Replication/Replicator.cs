@@ -206,6 +206,7 @@ public sealed class Replicator(
                 ReceiveDigest(from, digest);
                 break;
             case LogPull pull:
+                NoticeOwn(from, pull);
                 SendAbove(from, pull.Owner, pull.Above, pull.Whole);
                 break;
         }
@@ -213,9 +214,14 @@ public sealed class Replicator(
         return [];
     }
 
-    /// <summary>Only compares this node's log with what a digest says of it, and answers nothing.</summary>
+    /// <summary>Only compares this node's log with what a digest or a pull says of it, and answers nothing.</summary>
     public void NoticeOwn(NodeId from, IWireMessage message)
     {
+        if (message is LogPull pull && pull.Owner == replicas.Own.Owner)
+        {
+            NoticeOwn(from, pull.Above);
+        }
+
         foreach (LogState theirs in ((message as Digest)?.Logs ?? []).Where(log => log.Owner == replicas.Own.Owner))
         {
             NoticeOwn(from, theirs.Watermark);
@@ -230,6 +236,7 @@ public sealed class Replicator(
             return [];
         }
 
+        ReportLostRecords(delta);
         if (WaitsFor(delta) is { } successor)
         {
             outbox.Send(from, new LogPull(successor, replicas.Watermark(successor), Whole: false));
@@ -271,7 +278,6 @@ public sealed class Replicator(
 
     private IReadOnlyList<RecordChange> ReceivePush(NodeId from, Push push)
     {
-        ReportLostRecords(push.Delta);
         pushTree.Relay(push, Peers);
         return Apply(from, push.Delta);
     }
@@ -444,14 +450,14 @@ public sealed class Replicator(
     }
 
     /// <summary>
-    /// A restarted node's first push is based on the last record of its earlier starts. If we hold later ones, its disk has lost them, and it must be notified
-    /// before this push hides the evidence (R9).
+    /// If a delta leads into its owner's next start from below our watermark, the owner's disk may have lost the
+    /// records in between. The owner can tell, and must hear of them before this delta hides the evidence (R9).
     /// </summary>
     private void ReportLostRecords(LogDelta delta)
     {
         if (replicas.Log(delta.Owner) is { } log && log.Watermark > delta.Base && log.Watermark.Epoch < delta.To.Epoch)
         {
-            outbox.Send(delta.Owner, new Digest(AllBuckets, Reply: true, [log.State]));
+            outbox.Send(delta.Owner, new Digest(Buckets: 0, Reply: true, [log.State]));
         }
     }
 

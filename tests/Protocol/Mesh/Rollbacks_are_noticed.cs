@@ -64,6 +64,38 @@ public sealed class Rollbacks_are_noticed
         Assert.Contains("quarantine", cluster.Machine(0).Quarantine, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_rollback_is_detected_if_a_pull_or_its_answer_is_all_that_arrives(bool isPull)
+    {
+        StateMachineCluster cluster = new(2);
+        NodeId owner = cluster.Nodes[0];
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        MemoryStore old = cluster.Copy(0);
+        LogVersion saved = cluster.Machine(0).Replicas.Own.Watermark;
+        Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "lost"));
+        cluster.CutBetween([0], [1]);
+        cluster.StartFrom(owner, old);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "new"));
+
+        if (isPull)
+        {
+            LogPull pull = new(owner, cluster.Machine(1).Replicas.Watermark(owner), Whole: false);
+            cluster.Machine(0).Receive(cluster.Nodes[1], pull, cluster.Now);
+        }
+        else
+        {
+            LogDelta answer = cluster.Machine(0).Replicas.Own.DeltasAbove(saved, false, int.MaxValue, true).Single();
+            cluster.Machine(1).Receive(owner, answer, cluster.Now);
+        }
+
+        cluster.Cut.Clear();
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        Assert.Contains("quarantine", cluster.Machine(0).Quarantine, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_address_of_a_running_container_that_the_store_has_lost_stays_taken_until_it_stops()
     {
