@@ -46,7 +46,27 @@ internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
             context.Sample(lost, 1).ForEach(Contact);
         }
 
+        CallLostOpenHost(lost);
         _nextAt = context.Now + context.Options.RejoinInterval;
+    }
+
+    /// <summary>Probes whichever host has the address. A member answers with its claim, and a joiner joins.</summary>
+    public void Call(IPEndPoint address)
+    {
+        if (!context.IsLeaving && address.AddressFamily == context.Table.Self.Address.AddressFamily)
+        {
+            Probe probe = new(context.NextSequence(), Target: default, context.Table.Hash, Introduces: false, []);
+            context.Send(peer: null, address, probe);
+        }
+    }
+
+    /// <summary>A restored open host has a new id, and cannot reach a host behind NAT until that host calls.</summary>
+    private void CallLostOpenHost(IReadOnlyList<Member> lost)
+    {
+        if (lost.Count > 0 && context.Table.Self.IsOutboundOnly && context.Table.View.IsCutOff)
+        {
+            context.Sample([.. lost.Where(member => !member.IsOutboundOnly)], 1).ForEach(open => Call(open.Address));
+        }
     }
 
     private void Contact(Member lost)

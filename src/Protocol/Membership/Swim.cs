@@ -88,10 +88,9 @@ public sealed class Swim
     /// <inheritdoc cref="TryAddress"/>
     public IReadOnlyList<SwimEffect> Try(TimeSpan now, IPEndPoint address) => Run(now, () =>
     {
-        if (_cloneCheck.State == IdentityState.Announced && !_context.IsLeaving && address.AddressFamily == _context.Table.Self.Address.AddressFamily)
+        if (_cloneCheck.State == IdentityState.Announced)
         {
-            // Every version answers a probe for another node with its own claim.
-            _context.Send(peer: null, address, NewProbe(target: default));
+            _rejoin.Call(address);
         }
     });
 

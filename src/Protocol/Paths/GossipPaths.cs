@@ -219,7 +219,7 @@ public sealed class GossipPaths
 
         LinkAck ack = new(probe.Sequence, Self.Address, source ?? probe.Own, _context.Inbound)
         {
-            LacksRelay = !_context.IsOpen && _links.Relays.IsEmpty,
+            LacksRelay = !_context.IsOpen && _links.Relays.All(relay => HasReplaced(new(from, probe.Own), relay)),
             TableHash = probe.TableHash == 0 ? 0 : _context.TableHash,
         };
         if (source is not null && probe.KeepsOpen)
@@ -242,6 +242,10 @@ public sealed class GossipPaths
             Take(from, sent, ack);
         }
     }
+
+    /// <summary>Whether a host has a relay's address under another id, as that relay has after a restore.</summary>
+    private bool HasReplaced(GossipPeer host, NodeId relay) =>
+        host.Id != relay && host.Address.Equals(_context.Members.GetValueOrDefault(relay)?.Address);
 
     private void Take(NodeId from, SentProbe sent, LinkAck ack)
     {

@@ -89,6 +89,46 @@ public sealed class GrowingMeshTests
     public Task A_reinstalled_server_brings_back_a_site_that_missed_the_lockout() =>
         ReplaceServer(3, "--site", "home=2", "--site", "office=3");
 
+    [LongTheory]
+    [InlineData("home=2,3")]
+    [InlineData("home:firewall=2,3")]
+    public async Task A_restored_server_rejoins_hosts_that_never_joined_through_it(string site)
+    {
+        const string Store = "/var/lib/meshnet";
+        await using NatLab nat = await Blank(3, "--site", site);
+        string token = await Init(nat[2]);
+        _ = (await Join(nat[3], token, nat[2].Address)).Output;
+        Task<CommandResult> waiting = Join(nat[1], token, "--wait", "90s", "203.0.113.10");
+        await Shell(nat[2], $"meshnet join {nat[1].Address}");
+        _ = (await waiting).Output;
+        await nat.StartServers();
+        await nat.AllTalk();
+        await WhileStopped($"cp -a {Store} /root/old");
+        await nat.Serve(1, "later", "--network", NatLab.Network);
+        await nat.Fetches(3, "c3", "later");
+
+        // Only this host has ever been told the server's address.
+        await nat.Run("stop", 2, LabHost.MeshNetDaemon);
+        await WhileStopped($"docker kill later; rm -r {Store}/*; cp -a /root/old/. {Store}");
+        await Eventually.Prints(
+            "the server has a new id",
+            () => nat[3].MeshNet("status"),
+            text => text.Contains($"run 'meshnet rejoin' on {nat[1].Name}", StringComparison.Ordinal),
+            NatLab.Timeout);
+
+        await nat.Run("start", 2, LabHost.MeshNetDaemon);
+        await nat.Sees(1, 2, "alive", row => row.Status == "alive");
+        await Shell(nat[1], "meshnet rejoin");
+        await nat.AllTalk();
+
+        async Task WhileStopped(string script)
+        {
+            await nat.Run("stop", 1, LabHost.MeshNetDaemon);
+            await Shell(nat[1], script);
+            await nat.Run("start", 1, LabHost.MeshNetDaemon);
+        }
+    }
+
     [LongFact]
     public async Task A_host_behind_nat_follows_its_default_route_to_another_card()
     {

@@ -225,6 +225,58 @@ internal static class RestoredHost
         }
     }
 
+    /// <summary>Each host of a few meshes with sites is restored in place.</summary>
+    public static void BehindNat(int nodes, ulong seed, TextWriter output)
+    {
+        Placement[][] layouts =
+        [
+            [Open, Cone(1)],
+            [Open, Firewall(1)],
+            [Open, Cone(1), Cone(1)],
+            [Open, Firewall(1), Cone(2)],
+            [Open, Open, Firewall(1), Cone(2)],
+            [TwoAddresses, Cone(1), Firewall(2)],
+            [Open, Symmetric(1), .. Enumerable.Range(2, nodes - 2).Select(Cone)],
+        ];
+        foreach (Placement[] places in layouts)
+        {
+            for (int index = 0; index < places.Length; index++)
+            {
+                output.Write($"{string.Join<Placement>(", ", places)}; host{index}: ");
+                RestoreInPlace(new NatMesh(places.Length, seed, [.. places]).Stage, index, output);
+            }
+        }
+    }
+
+    private static void RestoreInPlace(Stage stage, int index, TextWriter output)
+    {
+        Host host = stage.Hosts[index];
+        Host[] others = [.. stage.Hosts.Where(one => one != host)];
+        stage.Await(host.Engine.RunAsync("web", NatMesh.Network, null, restartsAlways: true));
+        stage.Await(host.Engine.RunAsync("db", NatMesh.Network, Fixed, restartsAlways: true));
+        Converge(stage);
+        host.TakeSnapshot();
+        stage.Run(host, NatMesh.Network, "unsaved");
+        Converge(stage);
+        NodeId former = host.Id;
+
+        Restore(stage, host, stage.World.Random.Child("restore"));
+        TimeSpan back = stage.Until(s_minute, () => Poll(host, host.Id == former ? "no new id" : Missing("web")), 500);
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"web runs after {back.TotalSeconds:F1} s"));
+        stage.Pass(20_000);
+        Rejoin(stage, host, RejoinKind.Confirmed);
+        stage.Until(s_minute, () => Missing("db"), 500);
+        stage.ComeToRest(120);
+        Container[] servers = [.. stage.Hosts.Select(one => stage.Run(one, NatMesh.Network, $"new{one.Index}"))];
+        stage.ComeToRest(60);
+        Flows flows = new(stage.World, servers);
+        flows.Run(1000, step: 500);
+        flows.RequireNoLoss("R26", "after the rejoin");
+
+        string? Missing(string name) =>
+            others.Select(other => Unknown(host, other, name)).FirstOrDefault(reason => reason is not null);
+    }
+
     private static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)
     {
         Stage stage = new(nodes, seed);
