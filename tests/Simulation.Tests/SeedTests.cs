@@ -37,6 +37,15 @@ public sealed class SeedTests
         Assert.True(tally.FirstViolated is null, tally.FirstViolated?.Describe());
     }
 
+    [Theory]
+    [InlineData(1015, 3)] // The restored host's first records arrive as the answer to a pull.
+    [InlineData(1025, 4)] // The daemon crashes in the commit of its new id.
+    public void A_history_with_a_restore_behind_NAT_holds_every_invariant(ulong seed, int nodes)
+    {
+        Outcome outcome = new SeedRun(seed, nodes, Broken.NoneWithSitesAndCopies).Run();
+        Assert.True(outcome.Violation is null, outcome.Describe());
+    }
+
     /// <summary>Seeds that once found a violation.</summary>
     [Theory]
     [InlineData(226631158, 9)] // A host leaves, and the key is rotated before it hears the acknowledgement.

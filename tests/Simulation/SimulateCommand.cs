@@ -97,8 +97,13 @@ internal static class SimulateCommand
             return SabotageRun.Run(sabotage, nodes, parsed.GetValue(BaseSeed) ?? 1, SabotageSeeds, parsed.GetValue(Jobs), Console.Out);
         }
 
-        Broken none = parsed.GetValue(Nat) ? Broken.NoneWithSites : Broken.None;
-        none = parsed.GetValue(Copies) ? Broken.NoneWithCopies : none;
+        Broken none = (parsed.GetValue(Nat), parsed.GetValue(Copies)) switch
+        {
+            (true, true) => Broken.NoneWithSitesAndCopies,
+            (true, false) => Broken.NoneWithSites,
+            (false, true) => Broken.NoneWithCopies,
+            (false, false) => Broken.None,
+        };
         return parsed.GetValue(Seed) is { } one ? RunOne(one, nodes, none, parsed.GetValue(Trace)) : RunMany(first, seeds, sizes, none, parsed.GetValue(Jobs));
     }
 

@@ -82,7 +82,14 @@ internal sealed partial class Host
 
     public void ChangeIdentity(FormerSelf former)
     {
-        new NodeIdentityStore(Disk, Witness).Change(former, Name, _machine);
+        NodeIdentityStore store = new(Disk, Witness);
+        store.Change(former, Name, _machine);
+        if (store.Read()!.Id != former.Successor)
+        {
+            // The daemon has crashed in that commit.
+            return;
+        }
+
         WasRestored |= !former.IsClone;
         Id = former.Successor;
         WasRolledBack = false;

@@ -9,13 +9,14 @@ namespace MeshNet.Simulation.Faults;
 /// <summary>
 /// Takes an image of one host, and later boots it: in place, at another address, or as a clone while the original is
 /// cut off. It waits until every other host has seen a change that the image lacks, which is what R9 needs.
+/// In a mesh with sites, it only restores in place.
 /// </summary>
 internal sealed class MachineCopy(World world, SplitMix64 random)
 {
     /// <summary>Above those of all hosts.</summary>
     private const int NewAddress = 9_000;
 
-    private readonly bool _isClone = random.Next(3) == 0;
+    private readonly bool _isClone = random.Next(3) == 0 && world.Options.Places.IsEmpty;
     private Host? _original;
     private Host? _copy;
     private NodeId _id;
@@ -118,7 +119,7 @@ internal sealed class MachineCopy(World world, SplitMix64 random)
         {
             original.LosePower();
             original.RestoreSnapshot();
-            if (random.Next(2) == 0)
+            if (random.Next(2) == 0 && world.Options.Places.IsEmpty)
             {
                 original.Move(Addresses.Of(NewAddress, false));
             }

@@ -34,6 +34,9 @@ internal sealed record Broken(
 
     public static readonly Broken NoneWithCopies = None with { Faults = menu => menu.WithCopies() };
 
+    public static readonly Broken NoneWithSitesAndCopies =
+        None with { Faults = menu => menu.With(Fault.Sites).WithCopies() };
+
     public static readonly Broken[] All =
     [
         new("accept-old-grants", "R2", "a grant that was taken before is taken again", Sabotage.AcceptOldGrants),
