@@ -87,13 +87,17 @@ public sealed class PlanRunner : IAsyncLifetime
         ? _lab.Hosts[host - 1].Exec("sh", "-c", line.Text)
         : _lab.Shell(line.Text, s_timeout);
 
-    /// <summary>The next seed's UDP flows use the same ports, and must not find this seed's in conntrack.</summary>
+    /// <summary>
+    /// The next seed's UDP flows use the same ports, and must not find this seed's in conntrack. Its databases have
+    /// the same names, and a volume of this seed's would count as their older copy.
+    /// </summary>
     private async Task Clear()
     {
         await _lab.Clear();
         foreach (LabHost host in _lab.Hosts)
         {
             await _lab.RemoveLocalNetworks(host, $"bridge{host.Number}");
+            _ = (await host.Docker("volume", "prune", "-f")).Output;
             foreach (string end in (string[])["--sport", "--dport"])
             {
                 CommandResult result = await host.Exec("conntrack", "-D", "-p", "udp", end, $"{Topology.PeerPort}");
