@@ -90,15 +90,15 @@ public sealed class GrowingMeshTests
         ReplaceServer(3, "--site", "home=2", "--site", "office=3");
 
     [LongTheory]
-    [InlineData("home=2,3")]
-    [InlineData("home:firewall=2,3")]
-    public async Task A_restored_server_rejoins_hosts_that_never_joined_through_it(string site)
+    [InlineData("home=2,3", "192.168.1.10")]
+    [InlineData("home:firewall=2,3", "198.18.1.10")]
+    public async Task A_restored_server_rejoins_hosts_that_never_joined_through_it(string site, string founder)
     {
         const string Store = "/var/lib/meshnet";
         await using NatLab nat = await Blank(3, "--site", site);
         string token = await Init(nat[2]);
-        _ = (await Join(nat[3], token, nat[2].Address)).Output;
-        Task<CommandResult> waiting = Join(nat[1], token, "--wait", "90s", "203.0.113.10");
+        _ = (await Join(nat[3], token, founder)).Output;
+        Task<CommandResult> waiting = Join(nat[1], token, "--wait", "90s", founder);
         await Shell(nat[2], $"meshnet join {nat[1].Address}");
         _ = (await waiting).Output;
         await nat.StartServers();
