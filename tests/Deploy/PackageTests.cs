@@ -34,14 +34,18 @@ public sealed partial class PackageTests(BuiltPackages packages)
 
     /// <summary>A root process that parses containers' packets needs ASLR, which Linux gives only to a position-independent executable.</summary>
     [Fact]
-    public async Task The_program_is_position_independent()
+    public async Task The_program_is_position_independent() =>
+        Assert.Matches(@"Type: +DYN ", await WithProgram("readelf --file-header $program"));
+
+    /// <summary>A cross-build runs these under qemu-user, with no library of that architecture but libc.</summary>
+    [Theory]
+    [InlineData("--version")]
+    [InlineData("manual")]
+    public async Task What_the_packaging_asks_of_the_program_needs_no_OpenSSL(string argument)
     {
-        string header = (await Command.Run("sh", ["-ec", """
-            file=$(mktemp) && trap 'rm "$file"' EXIT
-            dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/libexec/meshnet/meshnet >"$file"
-            readelf --file-header "$file"
-            """, packages.Deb])).Output;
-        Assert.Matches(@"Type: +DYN ", header);
+        string loaded = await WithProgram($"LD_DEBUG=files $program {argument} 2>&1 >/dev/null");
+        Assert.Contains("file=libc.so", loaded, StringComparison.Ordinal);
+        Assert.DoesNotContain("libssl", loaded, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -213,6 +217,14 @@ public sealed partial class PackageTests(BuiltPackages packages)
     }
 
     /// <summary>As tar lists it: no rights for others but to read and run, no s bits.</summary>
+    /// <summary>Runs a shell command in which $program is the package's program.</summary>
+    private async Task<string> WithProgram(string command) => (await Command.Run("sh", ["-ec", $"""
+        program=$(mktemp) && trap 'rm "$program"' EXIT
+        dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/libexec/meshnet/meshnet >"$program"
+        chmod +x "$program"
+        {command}
+        """, packages.Deb])).Output;
+
     [GeneratedRegex(@"^(l.{9}|[-d]r[w-][x-](r-[x-]r-[x-]|------)) root/root +\d+ \S+ \S+ \.(?<path>/[^ ]*?)/?( -> .*)?$")]
     private static partial Regex ListedFile();
 

@@ -22,7 +22,8 @@ public static class PolicyFeature
 
     private const string Refused = "meshnet.egress.refused_packets";
 
-    private static readonly byte[] s_pseudonymKey = RandomNumberGenerator.GetBytes(32);
+    /// <summary>Lazy, because every command initialises this class, and random numbers need OpenSSL.</summary>
+    private static readonly Lazy<byte[]> s_pseudonymKey = new(() => RandomNumberGenerator.GetBytes(32));
 
     private static FeatureActor Open(HostResources host) =>
         ConnectionsActor.Feature(new PolicyCounters(host.Overlays), host.Settings.Driver.IsPolicyDryRun);
@@ -52,6 +53,9 @@ public static class PolicyFeature
     }
 
     /// <summary>Each destination keeps a series of its own: a sum would fall when one ends, as after a reset.</summary>
-    private static string PseudonymOf(string peer) =>
-        $"hidden-{Convert.ToHexStringLower(HMACSHA256.HashData(s_pseudonymKey, Encoding.UTF8.GetBytes(peer)), 0, 4)}";
+    private static string PseudonymOf(string peer)
+    {
+        byte[] hash = HMACSHA256.HashData(s_pseudonymKey.Value, Encoding.UTF8.GetBytes(peer));
+        return $"hidden-{Convert.ToHexStringLower(hash, 0, 4)}";
+    }
 }
