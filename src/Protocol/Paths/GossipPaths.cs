@@ -177,6 +177,12 @@ public sealed class GossipPaths
     public bool HeardProbe(TimeSpan now, NodeId from, IPEndPoint source, Probe probe)
     {
         _context.Now = now;
+        if (probe.Target == default && IsBehindFirewallAt(from, source))
+        {
+            // A caller may name only relays that are gone, but its call has opened its firewall for the answer.
+            _router.HeardHeartbeat(new(from, source), source);
+        }
+
         if (probe.Target != Self.Id || from == Self.Id || _context.Members.GetValueOrDefault(from) is not { } member)
         {
             return false;
@@ -242,6 +248,9 @@ public sealed class GossipPaths
             Take(from, sent, ack);
         }
     }
+
+    private bool IsBehindFirewallAt(NodeId peer, IPEndPoint address) =>
+        _context.Members.GetValueOrDefault(peer) is { IsOutboundOnly: true } member && member.Address.Equals(address);
 
     /// <summary>Whether a host has a relay's address under another id, as that relay has after a restore.</summary>
     private bool HasReplaced(GossipPeer host, NodeId relay) =>

@@ -246,12 +246,20 @@ internal static class RestoredHost
                 RestoreInPlace(new NatMesh(places.Length, seed, [.. places]).Stage, index, output);
             }
         }
+
+        foreach (Placement late in (Placement[])[Cone(2), Firewall(2)])
+        {
+            output.Write($"Open, Cone1, and {late} off; host0: ");
+            Stage stage = new NatMesh(3, seed, Open, Cone(1), late).Stage;
+            RestoreInPlace(stage, 0, output, off: stage.Hosts[2]);
+        }
     }
 
-    private static void RestoreInPlace(Stage stage, int index, TextWriter output)
+    /// <param name="off">A host that is off during the restore, and boots a minute after it.</param>
+    private static void RestoreInPlace(Stage stage, int index, TextWriter output, Host? off = null)
     {
         Host host = stage.Hosts[index];
-        Host[] others = [.. stage.Hosts.Where(one => one != host)];
+        Host[] others = [.. stage.Hosts.Where(one => one != host && one != off)];
         stage.Await(host.Engine.RunAsync("web", NatMesh.Network, null, restartsAlways: true));
         stage.Await(host.Engine.RunAsync("db", NatMesh.Network, Fixed, restartsAlways: true));
         Converge(stage);
@@ -260,9 +268,17 @@ internal static class RestoredHost
         Converge(stage);
         NodeId former = host.Id;
 
+        off?.LosePower();
         Restore(stage, host, stage.World.Random.Child("restore"));
         TimeSpan back = stage.Until(s_minute, () => Poll(host, host.Id == former ? "no new id" : Missing("web")), 500);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"web runs after {back.TotalSeconds:F1} s"));
+        if (off is not null)
+        {
+            stage.Pass(60_000);
+            off.Start();
+            off.Engine.Start();
+        }
+
         stage.Pass(20_000);
         Rejoin(stage, host, RejoinKind.Confirmed);
         stage.Until(s_minute, () => Missing("db"), 500);
