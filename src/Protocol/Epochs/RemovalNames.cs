@@ -23,11 +23,12 @@ public sealed class RemovalNames(MeshContext context, SealedLogs logs)
         };
     }
 
-    /// <summary>The node's name for a command, or its id if the name would mean another.</summary>
+    /// <summary>The node's name for a command, or its id if the name is also this host's or means another.</summary>
     public string ArgumentFor(NodeId node)
     {
         string name = context.Table.NameOf(node);
-        return Find(name).Target?.Node == node ? ShellCommand.Word(name) : node.ToShortString();
+        bool isClear = name != context.Table.NameOf(context.Self) && Find(name).Target?.Node == node;
+        return isClear ? ShellCommand.Word(name) : node.ToShortString();
     }
 
     /// <summary>

@@ -58,6 +58,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         {
             Left = [.. targets.Where(_names.HasLeft)],
             Force = asked.Force,
+            IsReplacement = asked.IsReplacement,
         };
         if (IsDecided(wanted))
         {
@@ -175,7 +176,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         bool canLockOut = admissions.IsOn && context.Epochs.Current is not null && context.Journal.Value(RecordKey.Node) is not null;
         if (!canLockOut || !wanted.Force)
         {
-            string advice = canLockOut
+            string advice = canLockOut && !wanted.IsReplacement
                 ? ". To lock a host out at once, repeat this command with --force, which cannot be undone"
                 : "";
             context.Outbox.Refuse(wanted.Request, prefix + NoMajority(wanted) + advice, code);
@@ -292,7 +293,8 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             return $"{names} cannot be removed yet, because {deadlock}";
         }
 
-        string missing = string.Join(", ", coordinator.MissingVoters.Select(context.Table.NameOf));
+        IEnumerable<NodeId> off = wanted.AssertOff ? wanted.Targets.Select(target => target.Node) : [];
+        string missing = string.Join(", ", coordinator.MissingVoters.Except(off).Select(context.Table.NameOf));
         string all = string.Join(' ', coordinator.MissingVoters.Union(wanted.Targets.Select(target => target.Node)).Select(_names.ArgumentFor));
         return $"removing {names} needs {coordinator.NeededVoters} of the {coordinator.VoterCount} voters, and too few can be reached"
             + (missing.Length > 0 ? $" (no answer from {missing})" : "")
@@ -308,4 +310,7 @@ public sealed record PendingRemoval(long Request, ImmutableArray<RemovalTarget> 
 
     /// <inheritdoc cref="RemoveNodes.Force"/>
     public bool Force { get; init; }
+
+    /// <inheritdoc cref="RemoveNodes.IsReplacement"/>
+    public bool IsReplacement { get; init; }
 }

@@ -82,6 +82,22 @@ public sealed class RemovalAdviceTests
     }
 
     [Fact]
+    public void A_replacement_without_a_majority_names_the_other_hosts_and_no_flag_that_its_command_lacks()
+    {
+        LockoutMesh mesh = new(3);
+        Array.ForEach([1, 2], mesh.Cluster.Stop);
+        mesh.Describe(0, record => record with { Name = "host3" });
+        mesh.Pass(15);
+        NodeId former = mesh.Cluster.Nodes[2];
+
+        long request = mesh.Cluster.Send(0, new RemoveNodes([$"{former}"], AssertOff: true) { IsReplacement = true });
+
+        string reason = Assert.IsType<Refused>(mesh.Cluster.Answer(request)).Reason;
+        Assert.Contains("(no answer from host2)", reason);
+        Assert.EndsWith($"'meshnet node rm host2 {former.ToShortString()} --assert-off'", reason);
+    }
+
+    [Fact]
     public void A_replacement_accepts_an_unknown_id_but_not_an_unknown_name()
     {
         LockoutMesh mesh = new(3);
