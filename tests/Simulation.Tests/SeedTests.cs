@@ -78,6 +78,7 @@ public sealed class SeedTests
     [InlineData(889335691, 9)] // A rotation leaves out two voters, which restart and reach each other.
     [InlineData(594196278, 3)] // A clone dies in the commit of its first start under a new id.
     [InlineData(89345797, 3, true)] // Two hosts hold different records of their only relay, which was restored.
+    [InlineData(89346398, 4, true)] // Two pings are lost just as a tunnel moves to a private network.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

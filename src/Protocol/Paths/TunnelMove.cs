@@ -11,10 +11,15 @@ internal sealed class TunnelMove
 
     private const int MissesMax = 2;
 
+    /// <summary>Lost pings look like a closed port. But at a closed port, each try interrupts the traffic.</summary>
+    private const int FailuresMax = 3;
+
+    private static readonly TimeSpan s_pauseAfterFailure = TimeSpan.FromSeconds(30);
     private static readonly BackOff s_pauses = new(TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(2));
 
     private IPEndPoint? _goal;
     private int _tries;
+    private int _failures;
     private TimeSpan _nextTry;
 
     /// <summary>Set until the last try has an answer.</summary>
@@ -34,18 +39,21 @@ internal sealed class TunnelMove
             }
 
             _left = null;
-            _tries = TriesMax;
+            _failures++;
+            _nextTry = now + s_pauseAfterFailure;
             return left.Endpoint;
         }
 
         _left = null;
-        if (!Equals(goal, _goal) || Equals(goal, current))
+        bool answers = pings is { IsUp: true, Misses: 0 };
+        if (!Equals(goal, _goal) || (answers && Equals(goal, current)))
         {
             _goal = goal;
             _tries = 0;
+            _failures = 0;
         }
 
-        bool isDue = pings is { IsUp: true, Misses: 0 } && _tries < TriesMax && now >= _nextTry;
+        bool isDue = answers && _tries < TriesMax && _failures < FailuresMax && now >= _nextTry;
         if (!isDue || goal is null || current is null || goal.Equals(current))
         {
             return null;
