@@ -79,6 +79,7 @@ public sealed class SeedTests
     [InlineData(594196278, 3)] // A clone dies in the commit of its first start under a new id.
     [InlineData(89345797, 3, true)] // Two hosts hold different records of their only relay, which was restored.
     [InlineData(89346398, 4, true)] // Two pings are lost just as a tunnel moves to a private network.
+    [InlineData(89346474, 4, true)] // Both ends of a tunnel dial at the same moment, so their handshakes cross.
     public void A_history_that_failed_holds_every_invariant(ulong seed, int nodes, bool hasSites = false)
     {
         Outcome outcome = new SeedRun(seed, nodes, hasSites ? Broken.NoneWithSites : Broken.None).Run();

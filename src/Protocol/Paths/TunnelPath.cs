@@ -44,6 +44,9 @@ internal sealed class TunnelPath(NodeId peer, WireGuardKey key, NodeId? relay, T
     private readonly TimeSpan _readyAt = created + KeySpread;
     private readonly TunnelMove _move = new();
     private ImmutableArray<IPEndPoint> _endpoints = [];
+
+    /// <summary>Shifts every other round of the later end, so that two ends do not keep dialling at once.</summary>
+    private TimeSpan _shift = TimeSpan.FromSeconds(0.5);
     private int _nextEndpoint;
     private TimeSpan _nextDial;
     private TimeSpan _nextRelay;
@@ -197,6 +200,11 @@ internal sealed class TunnelPath(NodeId peer, WireGuardKey key, NodeId? relay, T
             (Endpoint, _nextDial) = (endpoints[_nextEndpoint], now + DialTime);
             _nextEndpoint = (_nextEndpoint + 1) % endpoints.Length;
             Dialled = new(Endpoint, now);
+            if (_nextEndpoint == 0 && candidates.View.Self > peer)
+            {
+                _nextDial += _shift;
+                _shift = -_shift;
+            }
         }
     }
 
