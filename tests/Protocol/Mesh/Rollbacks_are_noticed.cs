@@ -135,7 +135,8 @@ public sealed class Rollbacks_are_noticed
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void Replicas_that_differ_become_alike_when_their_owner_has_lost_what_they_hold(bool writesAgain, bool relays)
+    public void Replicas_that_differ_become_alike_when_their_owner_has_lost_what_they_hold(
+        bool writesAgain, bool relays)
     {
         StateMachineCluster cluster = new(3);
         NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
