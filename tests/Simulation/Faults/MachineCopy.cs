@@ -9,14 +9,13 @@ namespace MeshNet.Simulation.Faults;
 /// <summary>
 /// Takes an image of one host, and later boots it: in place, at another address, or as a clone while the original is
 /// cut off. It waits until every other host has seen a change that the image lacks, which is what R9 needs.
-/// In a mesh with sites, it only restores in place.
 /// </summary>
 internal sealed class MachineCopy(World world, SplitMix64 random)
 {
     /// <summary>Above those of all hosts.</summary>
     private const int NewAddress = 9_000;
 
-    private readonly bool _isClone = random.Next(3) == 0 && world.Options.Places.IsEmpty;
+    private bool _isClone = random.Next(3) == 0;
     private Host? _original;
     private Host? _copy;
     private NodeId _id;
@@ -89,12 +88,22 @@ internal sealed class MachineCopy(World world, SplitMix64 random)
         host.TakeSnapshot();
         (_original, _copy, _id) = (host, host, host.Id);
         _imaged = WatermarkOn(host);
+        _isClone = _isClone && HasOtherOpenHost(host);
         if (_isClone)
         {
-            _copy = new(world, world.Hosts.Count, world.Random.Child("clone"));
+            Placement? place = world.Options.Places.ElementAtOrDefault(host.Index);
+            _copy = new(world, world.Hosts.Count, world.Random.Child("clone"), place);
             _copy.BecomeCloneOf(host);
         }
     }
+
+    /// <summary>A copy at another address finds the mesh only through a host that it can call.</summary>
+    private bool HasOtherOpenHost(Host original) =>
+        world.Hosts.Exists(host => host != original && host.Network.Site is null);
+
+    private IPEndPoint AnotherAddress(Host host) => host.Network.Site is { } site
+        ? new(site.NewAddress(), Addresses.Port)
+        : Addresses.Of(NewAddress, !world.Options.Places.IsEmpty);
 
     private LogVersion WatermarkOn(Host holder) => holder.Disk.Rows(Buckets.Watermark)
         .Where(row => LogRows.Owner(row.Key) == _id)
@@ -119,9 +128,9 @@ internal sealed class MachineCopy(World world, SplitMix64 random)
         {
             original.LosePower();
             original.RestoreSnapshot();
-            if (random.Next(2) == 0 && world.Options.Places.IsEmpty)
+            if (random.Next(2) == 0 && HasOtherOpenHost(original))
             {
-                original.Move(Addresses.Of(NewAddress, false));
+                original.Move(AnotherAddress(original));
             }
         }
 
