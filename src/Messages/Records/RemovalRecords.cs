@@ -6,19 +6,39 @@ namespace MeshNet.Messages;
 /// <param name="Granted">Blocks that this member has given to others, without knowing yet that they were taken.</param>
 public sealed record RemovalSeen(LogVersion Watermark, ImmutableArray<BlockClaim> Owned, ImmutableArray<BlockClaim> Granted)
 {
+    /// <summary>
+    /// The removed node's blocks, grants and networks in the member's replica. The watermark does not imply them if
+    /// the node's disk was rolled back.
+    /// </summary>
+    public ImmutableArray<RecordVersion> Records { get; init; } = [];
+
     public byte[] Encode()
     {
         WireWriter writer = new();
         writer.Version(Watermark);
         Write(writer, Owned);
         Write(writer, Granted);
+        writer.Varint((ulong)Records.Length);
+        foreach (RecordVersion record in Records)
+        {
+            record.Key.Write(writer);
+            writer.Version(record.Version);
+        }
+
         return writer.ToArray();
     }
 
     public static RemovalSeen Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
-        return new(reader.Version(), Read(ref reader), Read(ref reader));
+        RemovalSeen seen = new(reader.Version(), Read(ref reader), Read(ref reader));
+        RecordVersion[] records = new RecordVersion[reader.AtEnd ? 0 : reader.Count(RecordKey.EncodedBytes)];
+        for (int i = 0; i < records.Length; i++)
+        {
+            records[i] = new(RecordKey.Read(ref reader), reader.Version());
+        }
+
+        return seen with { Records = [.. records] };
     }
 
     private static void Write(WireWriter writer, ImmutableArray<BlockClaim> claims)
@@ -41,6 +61,9 @@ public sealed record RemovalSeen(LogVersion Watermark, ImmutableArray<BlockClaim
         return [.. claims];
     }
 }
+
+/// <summary>Names one version of a record in a log.</summary>
+public readonly record struct RecordVersion(RecordKey Key, LogVersion Version);
 
 /// <summary>An operator's assertion that a removed node is permanently off, kept to explain why its addresses were reused (R19).</summary>
 /// <param name="By">The name of the host on which it was asserted, or of the removed host if it withdrew after it was locked out.</param>

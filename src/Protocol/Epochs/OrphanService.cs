@@ -82,11 +82,18 @@ public sealed class OrphanService(MeshContext context, SealedLogs logs, RemovalA
             {
                 yield return $"the acknowledgement of {context.Table.NameOf(member)}";
             }
-            else if (seen.Watermark > context.Replicas.Watermark(removal.Node))
+            else if (!HasAll(removal.Node, seen))
             {
                 yield return $"the last records of {removal.Name}, which {context.Table.NameOf(member)} has";
             }
         }
+    }
+
+    /// <summary>Whether our replica of the removed node's log has what a member has acknowledged.</summary>
+    private bool HasAll(NodeId removed, RemovalSeen seen)
+    {
+        NodeLog log = context.Replicas.Log(removed) ?? new(removed);
+        return log.Watermark >= seen.Watermark && seen.Records.All(log.Covers);
     }
 
     /// <summary>A removed node may use its own blocks, accept grants until it acknowledges, or have taken over as successor before it knew.</summary>

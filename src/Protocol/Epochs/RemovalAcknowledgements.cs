@@ -37,15 +37,20 @@ public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs
     public RemovalSeen? Seen(NodeId member, NodeId removed) =>
         context.Replicas.Log(member)?.Value(RecordKey.RemovalSeen(removed)) is { } value ? RemovalSeen.Decode(value) : null;
 
+    /// <summary>
+    /// The claims are written once. The list of records follows the replica, so that the successor never waits for one
+    /// that no host has any more.
+    /// </summary>
     public void Acknowledge(Removal removal)
     {
-        if (HasSeen(context.Self, removal.Node))
+        RemovalSeen? seen = Seen(context.Self, removal.Node);
+        if (seen is null)
         {
-            return;
+            TakeGrants(removal.Node);
+            seen = new(context.Replicas.Watermark(removal.Node), [.. Owned()], [.. Granted(removal.Node)]);
         }
 
-        TakeGrants(removal.Node);
-        RemovalSeen seen = new(context.Replicas.Watermark(removal.Node), [.. Owned()], [.. Granted(removal.Node)]);
+        seen = seen with { Records = [.. RecordsToTakeOver(removal.Node)] };
         context.Journal.Put(RecordKey.RemovalSeen(removal.Node), seen.Encode());
     }
 
@@ -72,6 +77,11 @@ public sealed class RemovalAcknowledgements(MeshContext context, SealedLogs logs
         && !logs.IsSettled(donor)
         && !HasSeen(context.Self, donor)
         && logs.Unsettled.All(removal => !HasSeen(context.Self, removal.Node) || HasSeen(donor, removal.Node));
+
+    private IEnumerable<RecordVersion> RecordsToTakeOver(NodeId removed) =>
+        from kind in new[] { RecordKind.Block, RecordKind.Grant, RecordKind.Network }
+        from entry in context.Replicas.Log(removed)?.OfKind(kind) ?? []
+        select new RecordVersion(entry.Key, entry.Version);
 
     private IEnumerable<BlockClaim> Owned() =>
         context.Journal.Log.OfKind(RecordKind.Block)

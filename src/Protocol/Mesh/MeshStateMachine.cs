@@ -281,10 +281,10 @@ public sealed class MeshStateMachine
         }
 
         _context.Now = now;
+        _replicator.NoticeOwn(from, message);
         if (_echo.Identity != IdentityState.Announced)
         {
             // Any answer could show records that the original does not have.
-            _replicator.NoticeOwn(from, message);
             return;
         }
 

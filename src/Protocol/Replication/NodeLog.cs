@@ -106,6 +106,23 @@ public sealed class NodeLog(NodeId owner)
         return watermark == Watermark && hash == Hash;
     }
 
+    /// <summary>
+    /// Orders two replicas by their newest entry that differs. After a disk rollback of the owner, the later one has
+    /// more of the lost records. The hash decides between replicas with the same versions.
+    /// </summary>
+    public bool IsLaterThan(NodeLog other)
+    {
+        HashSet<LogVersion> differing = [.. _byVersion.Keys];
+        differing.SymmetricExceptWith(other._byVersion.Keys);
+        return differing.Count == 0 ? Hash > other.Hash : _byVersion.ContainsKey(differing.Max());
+    }
+
+    /// <summary>The version of the newest entry from a start before this one; zero if there is none.</summary>
+    public LogVersion NewestBefore(uint epoch) => _byVersion.Keys.LastOrDefault(version => version.Epoch < epoch);
+
+    /// <summary>Whether this log has that version of a record, or has replaced or deleted it since.</summary>
+    public bool Covers(RecordVersion record) => (Entry(record.Key)?.Version ?? Floor) >= record.Version;
+
     /// <summary>What a replica at <paramref name="above"/> lacks, in one piece when it must be a reset, else in pieces of about <paramref name="bytesMax"/>.</summary>
     public IEnumerable<LogDelta> DeltasAbove(LogVersion above, bool whole, int bytesMax, bool heedsFloor = true)
     {

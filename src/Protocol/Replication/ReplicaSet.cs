@@ -65,13 +65,18 @@ public sealed class ReplicaSet
     }
 
     /// <summary>Applies a delta of another node's log. Null if there is a gap before it.</summary>
-    public IReadOnlyList<RecordChange>? Apply(LogDelta delta)
+    public IReadOnlyList<RecordChange>? Apply(LogDelta delta, bool isFromOwner)
     {
         LogVersion watermark = Watermark(delta.Owner);
         if (delta.Reset)
         {
             // A node that has just joined may get a log from several members at once.
-            return delta.To < watermark || Log(delta.Owner)?.Is(delta.Entries, delta.To) == true ? [] : ApplyReset(delta);
+            if (delta.To < watermark || Log(delta.Owner)?.Is(delta.Entries, delta.To) == true)
+            {
+                return [];
+            }
+
+            return isFromOwner || watermark == LogVersion.Zero ? ApplyReset(delta) : ApplyReplica(delta);
         }
 
         if (delta.Base > watermark && _sabotage != Sabotage.WatermarkToMaximum)
@@ -88,6 +93,20 @@ public sealed class ReplicaSet
         ulong now = ContentHash.Of(log.Owner, log.Watermark, log.Hash);
         _bucketHashes[BucketHashes.Of(log.Owner)] ^= _contributions.GetValueOrDefault(log.Owner) ^ now;
         _contributions[log.Owner] = now;
+    }
+
+    /// <summary>Takes from a peer's replica, which may lack records that ours has and the owner has lost (R9).</summary>
+    private IReadOnlyList<RecordChange> ApplyReplica(LogDelta snapshot)
+    {
+        NodeLog ours = _logs[snapshot.Owner];
+        NodeLog theirs = new(snapshot.Owner);
+        theirs.Replace(snapshot.Entries, snapshot.To);
+        if (theirs.Watermark == ours.Watermark)
+        {
+            return theirs.IsLaterThan(ours) ? ApplyReset(snapshot) : [];
+        }
+
+        return ours.Watermark < theirs.Floor ? ApplyReset(snapshot) : ApplyAbove(snapshot, ours.Watermark);
     }
 
     private List<RecordChange> ApplyAbove(LogDelta delta, LogVersion watermark)

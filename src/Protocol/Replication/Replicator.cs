@@ -187,7 +187,7 @@ public sealed class Replicator(
         }
     }
 
-    /// <summary>Handles a replication message and returns the record changes.</summary>
+    /// <summary>Handles a replication message, after <see cref="NoticeOwn(NodeId, IWireMessage)"/>.</summary>
     public IReadOnlyList<RecordChange> Receive(NodeId from, IWireMessage message)
     {
         switch (message)
@@ -206,7 +206,6 @@ public sealed class Replicator(
                 ReceiveDigest(from, digest);
                 break;
             case LogPull pull:
-                NoticeOwn(from, pull);
                 SendAbove(from, pull.Owner, pull.Above, pull.Whole);
                 break;
         }
@@ -214,7 +213,7 @@ public sealed class Replicator(
         return [];
     }
 
-    /// <summary>Only compares this node's log with what a digest or a pull says of it, and answers nothing.</summary>
+    /// <summary>Compares this node's log with what a digest or a pull says of it, and answers nothing.</summary>
     public void NoticeOwn(NodeId from, IWireMessage message)
     {
         if (message is LogPull pull && pull.Owner == replicas.Own.Owner)
@@ -243,7 +242,7 @@ public sealed class Replicator(
             return [];
         }
 
-        if (replicas.Apply(delta) is { } changes)
+        if (replicas.Apply(delta, isFromOwner: from == delta.Owner) is { } changes)
         {
             _initialSync = delta.Reset && from == _initialSync.By ? (from, _now + InitialSyncTimeout) : _initialSync;
             IsSynced = IsSynced || (_goal is { } goal && goal.Logs.All(HasAll));
@@ -345,11 +344,6 @@ public sealed class Replicator(
     /// <summary>Sends what the peer lacks of one log, or pulls what we lack, unless that is under way. True when we are behind.</summary>
     private bool Compare(NodeId from, LogState theirs, bool reply)
     {
-        if (theirs.Owner == replicas.Own.Owner)
-        {
-            NoticeOwn(from, theirs.Watermark);
-        }
-
         NodeLog? log = replicas.Log(theirs.Owner);
         LogVersion ours = log?.Watermark ?? LogVersion.Zero;
         if (ours > theirs.Watermark && !reply)
@@ -363,21 +357,28 @@ public sealed class Replicator(
             outbox.Send(from, new LogPull(theirs.Owner, ours, Whole: false));
         }
 
-        return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, theirs, log) : behind;
+        return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, log) : behind;
     }
 
-    /// <summary>Resolves different content at the same version, asking the owner if in doubt. True if ours is to be replaced.</summary>
-    private bool Settle(NodeId from, LogState theirs, NodeLog ours)
+    /// <summary>
+    /// Resolves different content at the same version. The owner's content wins. If the owner is away or in quarantine,
+    /// the other hosts fetch each other's replicas and keep the later one. True if ours is to be replaced.
+    /// </summary>
+    private bool Settle(NodeId from, NodeLog ours)
     {
-        if (TheirsWins(from, theirs, ours))
+        NodeId owner = ours.Owner;
+        bool isAway = owner != replicas.Own.Owner && !Peers.Contains(owner);
+        bool isQuarantined = Quarantined.Contains(owner);
+        if (from == owner ? !isQuarantined : isAway || isQuarantined)
         {
-            outbox.Send(from, new LogPull(theirs.Owner, LogVersion.Zero, Whole: true));
-            return true;
+            // An owner whose disk has lost that version finds it out here, and then does not answer (R9).
+            outbox.Send(from, new LogPull(owner, ours.NewestBefore(ours.Watermark.Epoch), Whole: true));
+            return from == owner;
         }
 
-        if (PeerToCompareWith(from, theirs.Owner) is { } peer)
+        if (PeerToCompareWith(from, owner) is { } peer)
         {
-            outbox.Send(peer, replicas.DigestOf(theirs.Owner));
+            outbox.Send(peer, replicas.DigestOf(owner));
         }
 
         return false;
@@ -386,22 +387,6 @@ public sealed class Replicator(
     private bool HasAll(LogState theirs) =>
         theirs.Owner == replicas.Own.Owner
         || (replicas.Log(theirs.Owner) is { } log && (log.Watermark > theirs.Watermark || log.State == theirs));
-
-    /// <summary>
-    /// At equal versions the owner's content wins. If the owner is away or in quarantine, the larger hash among the
-    /// other hosts wins, so that they all agree.
-    /// </summary>
-    private bool TheirsWins(NodeId from, LogState theirs, NodeLog ours)
-    {
-        bool isQuarantined = Quarantined.Contains(theirs.Owner);
-        if (from == theirs.Owner)
-        {
-            return !isQuarantined;
-        }
-
-        bool isAway = theirs.Owner != replicas.Own.Owner && !Peers.Contains(theirs.Owner);
-        return (isAway || isQuarantined) && theirs.ContentHash > ours.Hash;
-    }
 
     /// <summary>
     /// The owner, unless it is in quarantine. Then each of its digests starts a comparison with another peer, because

@@ -88,7 +88,13 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             }.Encode(),
             bytes => PathsRecord.Decode(bytes).Encode()),
         new(RecordKind.Epoch, Samples.Epoch.Encode(), bytes => EpochRecord.Decode(bytes).Encode()),
-        new(RecordKind.RemovalSeen, new RemovalSeen(new LogVersion(3, 4), [Claim], [Claim, Claim]).Encode(), bytes => RemovalSeen.Decode(bytes).Encode()),
+        new(
+            RecordKind.RemovalSeen,
+            new RemovalSeen(new LogVersion(3, 4), [Claim], [Claim, Claim])
+            {
+                Records = [new(RecordKey.Node, new LogVersion(3, 2))],
+            }.Encode(),
+            bytes => RemovalSeen.Decode(bytes).Encode()),
         new(RecordKind.AssertedOff, new AssertedOff("docker-node1").Encode(), bytes => AssertedOff.Decode(bytes).Encode()),
         new(
             RecordKind.NetworkUse,

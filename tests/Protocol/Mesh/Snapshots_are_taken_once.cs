@@ -17,17 +17,17 @@ public sealed class Snapshots_are_taken_once
     [Fact]
     public void A_snapshot_that_is_held_already_is_not_written_again()
     {
-        Assert.Equal(2, _replicas.Apply(Snapshot(First, Second))!.Count);
+        Assert.Equal(2, _replicas.Apply(Snapshot(First, Second), isFromOwner: true)!.Count);
         _outbox.Committed();
-        Assert.Empty(_replicas.Apply(Snapshot(First, Second))!);
+        Assert.Empty(_replicas.Apply(Snapshot(First, Second), isFromOwner: true)!);
         Assert.Empty(_outbox.Writes);
     }
 
     [Fact]
     public void Another_content_at_the_same_version_is_taken()
     {
-        _replicas.Apply(Snapshot(First, Second));
-        RecordChange change = Assert.Single(_replicas.Apply(Snapshot(Second))!);
+        _replicas.Apply(Snapshot(First, Second), isFromOwner: true);
+        RecordChange change = Assert.Single(_replicas.Apply(Snapshot(Second), isFromOwner: true)!);
         Assert.Equal(RecordKey.Node, change.Key);
         Assert.Null(change.New);
     }

@@ -26,8 +26,8 @@ public sealed class PushTreeTests
         LogDelta second = Push(_members, RecordKey.Withdrawn);
         ReplicaSet replica = new(new NodeLog(_members[0]), new Outbox());
 
-        Assert.NotNull(replica.Apply(second));
-        replica.Apply(first);
+        Assert.NotNull(replica.Apply(second, isFromOwner: false));
+        replica.Apply(first, isFromOwner: false);
 
         Assert.Equal(_journal.Log.Hash, replica.Log(Owner)!.Hash);
         Assert.Equal(_journal.Log.Watermark, replica.Watermark(Owner));
