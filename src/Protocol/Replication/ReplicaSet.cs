@@ -95,7 +95,7 @@ public sealed class ReplicaSet
         _contributions[log.Owner] = now;
     }
 
-    /// <summary>Takes from a peer's replica, which may lack records that ours has and the owner has lost (R9).</summary>
+    /// <summary>A peer's replica may lack records that ours has and that the owner has lost (R9).</summary>
     private IReadOnlyList<RecordChange> ApplyReplica(LogDelta snapshot)
     {
         NodeLog ours = _logs[snapshot.Owner];

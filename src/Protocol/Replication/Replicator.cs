@@ -357,7 +357,9 @@ public sealed class Replicator(
             outbox.Send(from, new LogPull(theirs.Owner, ours, Whole: false));
         }
 
-        return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash ? Settle(from, log) : behind;
+        return log is not null && ours == theirs.Watermark && log.Hash != theirs.ContentHash
+            ? Settle(from, log)
+            : behind;
     }
 
     /// <summary>
