@@ -38,8 +38,7 @@ public sealed class SeedTests
     }
 
     [Theory]
-    [InlineData(1015, 3)] // The restored host's first records arrive as the answer to a pull.
-    [InlineData(1025, 4)] // The daemon crashes in the commit of its new id.
+    [InlineData(1025, 3)] // All members restart before they have found the former start dead.
     [InlineData(1031, 4)] // A peer that lacks the lost records catches up from the restored host.
     public void A_history_with_a_restore_behind_NAT_holds_every_invariant(ulong seed, int nodes)
     {

@@ -82,6 +82,10 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
             case ProbeAck ack when from == id && ack.Sequence == _sequence:
                 Found(source);
                 break;
+            case ProbeAck ack when ack.Claims.All(claim => claim.Member.Id != id):
+                // This member has restarted, and has heard no other start of this id since.
+                self.SetRival(false);
+                break;
             case ProbeAck ack:
                 foreach (MemberClaim claim in ack.Claims.Where(claim => claim.Member.Id == id))
                 {

@@ -95,7 +95,7 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
         broadcaster.TellFew(new MemberClaim(context.Table.Self), members.Select(member => member.Id));
     }
 
-    private void SetRival(bool hasRival)
+    public void SetRival(bool hasRival)
     {
         if (context.Table.Annotations.HasRival != hasRival)
         {
