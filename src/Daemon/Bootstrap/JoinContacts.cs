@@ -66,7 +66,8 @@ internal static class JoinContacts
             throw ControlException.Conflict($"{standing.Problem}, then join", RefusalCode.NotReady);
         }
 
-        if (standing.Problem is { } problem)
+        // A member that waits for 'meshnet rejoin' calls other hosts like any member.
+        if (standing.Problem is { } problem && !(isCall && standing.Phase == HostPhase.Member))
         {
             throw ControlException.Conflict($"{problem}", RefusalCode.NotReady);
         }

@@ -26,6 +26,15 @@ public static class MemberProblems
     private static readonly ProblemType<(string host, string address)> s_unreachableOrMoved =
         Unreachable with { Message = Unreachable.Message + ". If it has a new address, run 'meshnet join ADDRESS' here" };
 
+    private static readonly ProblemType<(string host, string address, string own)> s_unreachableAfterMove = new(
+        Unreachable,
+        "{host} ({address}) is unreachable, and may not know this host's new address",
+        Remedy.Steps("if that host is on, run 'meshnet join {own}' there"))
+    {
+        Delay = Unreachable.Delay,
+        HasOwnEvent = true,
+    };
+
     private static readonly ProblemType<(string host, string address, string id)> s_formerIdentity = new(
         Unreachable,
         "{host} ({address}) is unreachable, and a live member has its name and address",
@@ -98,6 +107,8 @@ public static class MemberProblems
 
         // An open host that moves cannot tell a host behind NAT.
         bool mayHaveMoved = view.Members.GetValueOrDefault(view.Self) is { IsOutboundOnly: true } && view.IsCutOff;
+        bool isAloneAfterMove = view.HasMoved
+            && view.Members.Values.All(member => member.Id == view.Self || member.Status != MemberStatus.Alive);
         IEnumerable<Problem> problems = byExcuse[false].Select(Describe);
         return !isCutOff ? problems
             : problems.Prepend(NoOpenHost.Raise("", (hosts: Names(byExcuse[true]), open: byExcuse[false].Any() ? Names(byExcuse[false]) : "a host with a public address")));
@@ -108,6 +119,11 @@ public static class MemberProblems
             if (IsReplaced(member))
             {
                 return s_formerIdentity.Raise(host, (host, address, id: member.Id.ToShortString()));
+            }
+
+            if (isAloneAfterMove && member.IsOutboundOnly)
+            {
+                return s_unreachableAfterMove.Raise(host, (host, address, own: $"{view.Members[view.Self].Address}"));
             }
 
             bool hasMoveAdvice = mayHaveMoved && !member.IsOutboundOnly;

@@ -28,6 +28,28 @@ public sealed class GrowingMeshTests
     }
 
     [LongFact]
+    public async Task The_only_open_host_says_what_to_run_when_it_starts_at_a_new_address()
+    {
+        await using NatLab nat = new(2, "--site", "home=2");
+        await nat.Start();
+        await nat.Talk(1, 2);
+
+        await nat.Run("stop", 1, LabHost.MeshNetDaemon);
+        await Shell(nat[1], "ip -4 address flush dev eth0; ip address add 192.0.2.77/24 dev eth0");
+        await Shell(nat[1], "ip route add default via 192.0.2.1");
+        await nat.Run("start", 1, LabHost.MeshNetDaemon);
+
+        const string Command = "meshnet join 192.0.2.77:7947";
+        await Eventually.Prints(
+            "the server names the command",
+            () => nat[1].MeshNet("status"),
+            text => text.Contains($"run '{Command}' there", StringComparison.Ordinal),
+            NatLab.Timeout);
+        await Shell(nat[2], Command);
+        await nat.Talk(1, 2);
+    }
+
+    [LongFact]
     public async Task A_home_server_with_dynamic_dns_takes_in_a_neighbour_and_follows_its_name()
     {
         await using NatLab nat = await Blank(3, "--site", "home=2,3");
@@ -118,6 +140,7 @@ public sealed class GrowingMeshTests
 
         await nat.Run("start", 2, LabHost.MeshNetDaemon);
         await nat.Sees(1, 2, "alive", row => row.Status == "alive");
+        Assert.StartsWith("calling", (await nat[1].MeshNet("join", founder)).Output, StringComparison.Ordinal);
         await Shell(nat[1], "meshnet rejoin");
         await nat.AllTalk();
 
