@@ -112,9 +112,9 @@ public sealed class NodeLog(NodeId owner)
     /// </summary>
     public bool IsLaterThan(NodeLog other)
     {
-        HashSet<LogVersion> differing = [.. _byVersion.Keys];
+        SortedSet<LogVersion> differing = [.. _byVersion.Keys];
         differing.SymmetricExceptWith(other._byVersion.Keys);
-        return differing.Count == 0 ? Hash > other.Hash : _byVersion.ContainsKey(differing.Max());
+        return differing.Count == 0 ? Hash > other.Hash : _byVersion.ContainsKey(differing.Max);
     }
 
     /// <summary>The version of the newest entry from a start before this one; zero if there is none.</summary>
