@@ -50,7 +50,7 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
         (IncidentKind.Connect, { IsLabelled: false } one) when CanConnect(world, one) =>
             [Reconnect(world, one with { Networks = [.. one.Networks, Network] }, "connect")],
         (IncidentKind.Disconnect, { IsLabelled: false } one) when one.Networks.Skip(1).Contains(Network) =>
-            [Reconnect(world, one with { Networks = [.. one.Networks.Except([Network])] }, "disconnect")],
+            [Disconnect(world, one)],
 
         // A twin fails at a port that is taken, or else at its missing program.
         (IncidentKind.FailedStart, { } one) =>
@@ -68,8 +68,9 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
         [.. one.Names.Select(name => one.Docker($"{verb} {name}")), .. EndDockersFlows([one])]);
 
     /// <summary>
-    /// Docker's NAT keeps the UDP flow that a stopped container began, so its peer reaches the old address and whoever
-    /// has it now. That happens without MeshNet too. The subnets are those of the bridges and of docker_gwbridge.
+    /// Docker's NAT keeps the UDP flow that a container began before it stopped or left a bridge, so its peer reaches
+    /// the old address and whoever has it now. That happens without MeshNet too. The subnets are those of the bridges
+    /// and of docker_gwbridge.
     /// </summary>
     public static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> stopped) =>
         from one in stopped
@@ -77,6 +78,12 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
         group one by one.Host into host
         select new Line(host.Key, "sh -c 'for subnet in 172.29.0.0/16 172.31.224.0/20; do "
             + $"conntrack -D -p udp -s $subnet --dport {Topology.PeerPort} 2>&1 | grep deleted; done'");
+
+    private Step Disconnect(World world, Container one)
+    {
+        Step step = Reconnect(world, one with { Networks = [.. one.Networks.Except([Network])] }, "disconnect");
+        return Network.IsBridge ? step with { Lines = [.. step.Lines, .. EndDockersFlows([one])] } : step;
+    }
 
     /// <summary>A default route that moves costs a few frames: docs/concepts/bridge-differences.md.</summary>
     private Step Reconnect(World world, Container changed, string verb) =>
