@@ -78,7 +78,8 @@ public static class DockerProblems
     public static readonly ProblemType<(string container, string network)> CutOff = new(
         "container-cut-off",
         Severity.Critical,
-        "container {container} is cut off from network {network}, because this host was removed from the mesh and rejoined, or has lost its state database",
+        "container {container} is cut off from network {network}, because this host has rejoined the mesh, "
+            + "or its state database was lost or restored",
         Remedy.Fix("docker restart {container}"))
     {
         Help = "After `meshnet rejoin`, the daemon connects such containers again by itself, one at a time. "

@@ -180,8 +180,9 @@ public static class DoctorProblems
     public static readonly ProblemType<(string host, IPEndPoint address, string status, int port, string command)> PeerBehindNatSilent = new(
         MemberProblems.Unreachable,
         "{host} ({address}) does not answer gossip datagrams; its status here is {status}",
-        Remedy.Steps("check there that the daemon runs (systemctl status meshnet), and that both hosts reach UDP {port} of an open host; if it is gone for good, run "
-            + "'{command}'"));
+        Remedy.Steps("check there that the daemon runs (systemctl status meshnet), and that both hosts reach UDP "
+            + "{port} of an open host; if that has a new address, run 'meshnet join ADDRESS' on each host behind NAT; "
+            + "if {host} is gone for good, run '{command}'"));
 
     public static readonly ProblemType<(string host, IPEndPoint address, string status, Ports ports)> PeerAnswersTcp = new(
         MemberProblems.Unreachable,

@@ -143,7 +143,8 @@ public sealed class NetworkService(
         {
             context.Outbox.Refuse(
                 request,
-                $"this mesh did not create network {asked.Name}, which may be left over from an earlier one",
+                $"this host has no record of network {asked.Name}. After a restore, wait until all hosts answer. "
+                    + "Otherwise it may be left over from an earlier mesh",
                 RefusalCode.Unsupported);
         }
         else if (binding.Draft is null)
