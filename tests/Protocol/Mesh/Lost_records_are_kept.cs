@@ -84,6 +84,17 @@ public sealed class Lost_records_are_kept
         Assert.Contains(lost, cluster.Machine(Witness).View.Networks.Keys);
     }
 
+    [Fact]
+    public void An_acknowledgement_that_was_stored_without_its_list_of_records_opens_whole()
+    {
+        BlockClaim claim = new(SpaceId.Vni, new Block(0x0A000000, 16), 3);
+        byte[] withEmptyList = new RemovalSeen(new LogVersion(3, 4), [claim], [claim, claim]).Encode();
+
+        RemovalSeen stored = RemovalSeen.Decode(withEmptyList.AsSpan(..^1));
+
+        Assert.Equal(withEmptyList, stored.Encode());
+    }
+
     /// <summary>Only the witness hears of the network. Then the owner is restored, and reaches the others.</summary>
     private static NetworkId LoseNetwork(StateMachineCluster cluster, string name)
     {
