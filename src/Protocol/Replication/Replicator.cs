@@ -371,11 +371,13 @@ public sealed class Replicator(
         NodeId owner = ours.Owner;
         bool isAway = owner != replicas.Own.Owner && !Peers.Contains(owner);
         bool isQuarantined = Quarantined.Contains(owner);
-        if (from == owner ? !isQuarantined : isAway || isQuarantined)
+        bool isTrustedOwner = from == owner && !isQuarantined;
+        bool isBetweenReplicas = from != owner && (isAway || isQuarantined);
+        if (isTrustedOwner || isBetweenReplicas)
         {
-            // An owner whose disk has lost that version finds it out here, and then does not answer (R9).
+            // The pull names a version of an earlier start. An owner that has lost it goes into quarantine (R9).
             outbox.Send(from, new LogPull(owner, ours.NewestBefore(ours.Watermark.Epoch), Whole: true));
-            return from == owner;
+            return isTrustedOwner;
         }
 
         if (PeerToCompareWith(from, owner) is { } peer)
