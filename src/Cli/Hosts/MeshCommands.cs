@@ -95,7 +95,7 @@ public static class MeshCommands
         Option<bool> clone = new("--clone") { Description = "This machine is a copy, and the original stays" };
         Command command = new(
             "rejoin",
-            "After a restore, confirm that this host's former self is off, and take over its addresses and clients; "
+            "After a restore, confirm that this host's former self is off, and regain its fixed addresses and clients; "
                 + "or make a clone a host of its own")
         {
             clone,
