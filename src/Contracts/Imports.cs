@@ -26,6 +26,9 @@ public sealed record NetworkUsage(NetworkRow Network, ImmutableArray<NetworkUser
 {
     /// <summary>The host that answers has an address of its own in it.</summary>
     public bool IsExposed { get; init; }
+
+    /// <summary>The host that created it, or that took it over when its creator left.</summary>
+    public string Owner { get; init; } = "";
 }
 
 /// <summary>A container, client or virtual IP that has a name or an address in a mesh network.</summary>

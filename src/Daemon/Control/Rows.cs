@@ -117,7 +117,7 @@ public static class Rows
             network.Endpoints.Count,
             network.Record.Internal,
             State(network),
-            NameOf(view, network.Creator))
+            CreatedOn(view, network))
         {
             FurtherSubnets = [.. network.Record.Ipv4Texts.Skip(1)],
             IPv6Subnet = network.Record.Ipv6?.ToString() ?? "",
@@ -199,7 +199,7 @@ public static class Rows
                 Containers(view, network),
                 record.Options,
                 record.Labels,
-                new InspectedMesh(record.Vni, NameOf(view, network.Creator), State(network), network.IsEncrypted)
+                new InspectedMesh(record.Vni, CreatedOn(view, network), State(network), network.IsEncrypted)
                 {
                     VirtualIPs = network.VirtualIps.DistinctBy(vip => vip.Name).ToImmutableSortedDictionary(
                         vip => vip.Name, vip => Ipv4.ToText(vip.Address), StringComparer.Ordinal),
@@ -256,4 +256,7 @@ public static class Rows
 
     public static string NameOf(MeshView view, NodeId node) =>
         view.Nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : node.ToShortString();
+
+    private static string CreatedOn(MeshView view, NetworkView network) =>
+        network.DepartedCreator ?? NameOf(view, network.Owner);
 }

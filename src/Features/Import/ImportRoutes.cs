@@ -46,6 +46,7 @@ internal sealed class ImportRoutes(IMeshControl control) : IFeatureRoutes
             select new NetworkUsage(rows[$"{network.Id}"], [.. UsersOf(view, network)])
             {
                 IsExposed = network.Endpoints.Values.Any(one => one.Owner == view.Self && one.IsHost),
+                Owner = NameOf(view, network.Owner),
             };
         IEnumerable<string> unreachable =
             from host in view.Nodes.Keys

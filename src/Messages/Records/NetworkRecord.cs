@@ -47,6 +47,9 @@ public sealed record NetworkRecord(
     /// <summary>The other IPv4 subnets, ascending.</summary>
     public ImmutableArray<NetworkSubnet> Further { get; init; } = [];
 
+    /// <summary>The host that created the network, and its name then. Null in a record from before 0.7.0.</summary>
+    public (NodeId Id, string Name)? Creator { get; init; }
+
     public NetworkSubnets Ipv4Subnets => new(Subnet, Further);
 
     /// <summary>All IPv4 subnets, each with its gateway and range.</summary>
@@ -130,6 +133,12 @@ public sealed record NetworkRecord(
         }
 
         writer.Subnets(Further);
+        if (Creator is { } creator)
+        {
+            writer.Node(creator.Id);
+            writer.Text(creator.Name);
+        }
+
         return writer.ToArray();
     }
 
@@ -155,6 +164,7 @@ public sealed record NetworkRecord(
             Ipv6 = !reader.AtEnd && reader.Boolean() ? reader.Ipv6Subnet() : null,
             Range = !reader.AtEnd && reader.Boolean() ? reader.Block() : null,
             Further = reader.AtEnd ? [] : reader.Subnets(),
+            Creator = reader.AtEnd ? null : (reader.Node(), reader.Text()),
         };
     }
 }

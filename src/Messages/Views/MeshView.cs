@@ -73,12 +73,13 @@ public sealed record MeshView(
 }
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>
+/// <param name="Owner">The host whose log has the record: its creator, or a successor once that has gone.</param>
 /// <param name="Closing">It is being deleted: no new endpoints; the ones that live stay until they end (R13).</param>
 /// <param name="NameLoses">It lost a name conflict with another network and takes no new endpoints (R16).</param>
 public sealed record NetworkView(
     NetworkId Id,
     NetworkRecord Record,
-    NodeId Creator,
+    NodeId Owner,
     bool Closing,
     bool NameLoses,
     SharedDictionary<EndpointId, EndpointView> Endpoints)
@@ -90,6 +91,9 @@ public sealed record NetworkView(
 
     /// <summary>Its subnet overlaps that of an earlier network, so it takes no new endpoints (R16).</summary>
     public bool SubnetLoses { get; init; }
+
+    /// <summary>The name of the host that created it, if that has left or was removed; else null.</summary>
+    public string? DepartedCreator => Record.Creator is { } creator && creator.Id != Owner ? creator.Name : null;
 
     /// <summary>Its name in messages.</summary>
     public string Title => IsIpamOnly ? $"another driver's network ({Record.Subnet})" : $"network {Record.Name} ({Record.Subnets})";

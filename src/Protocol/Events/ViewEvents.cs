@@ -17,7 +17,8 @@ public static class ViewEvents
         IReadOnlyList<NetworkId> changed = before.IsSynced ? after.Networks.ChangedSince(before.Networks) : [];
         foreach (NetworkView network in changed.Where(id => IsOpen(after, id) && !IsOpen(before, id)).Select(id => after.Networks[id]))
         {
-            yield return Of(network, EventKind.NetworkCreated, $"was created on {NameOf(after, network.Creator)}");
+            string creator = network.DepartedCreator ?? NameOf(after, network.Owner);
+            yield return Of(network, EventKind.NetworkCreated, $"was created on {creator}");
         }
 
         foreach (NetworkView network in changed.Where(id => IsOpen(before, id) && !IsOpen(after, id)).Select(id => before.Networks[id]))

@@ -159,7 +159,7 @@ public sealed class AddressService(
         else if (context.Table.SubnetWinner(id) is { } winner)
         {
             done(null, $"{title} overlaps {winner.Title}, which was created on "
-                + $"{context.Table.NameOf(winner.Creator)} at the same time and won: remove one of the two");
+                + $"{context.Table.CreatedOn(winner)} at the same time and won: remove one of the two");
         }
         else if (wanted is { } address)
         {

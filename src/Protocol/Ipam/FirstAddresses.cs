@@ -39,17 +39,17 @@ internal sealed class FirstAddresses(MeshContext context)
         }
 
         if (context.Acknowledgements.Peers.Count == 0
-            || context.Replicas.Log(network.Creator)?.Entry(RecordKey.Network(id)) is not { } entry)
+            || context.Replicas.Log(network.Owner)?.Entry(RecordKey.Network(id)) is not { } entry)
         {
             _known.Add(id);
             return false;
         }
 
         _waiting[id] = [goOn];
-        SortedDictionary<NodeId, LogVersion> awaited = new() { [network.Creator] = entry.Version };
+        SortedDictionary<NodeId, LogVersion> awaited = new() { [network.Owner] = entry.Version };
         if (context.Journal.Log.Entry(RecordKey.NetworkUse(id)) is { } use)
         {
-            awaited[context.Self] = network.Creator == context.Self && entry.Version >= use.Version
+            awaited[context.Self] = network.Owner == context.Self && entry.Version >= use.Version
                 ? entry.Version
                 : use.Version;
         }

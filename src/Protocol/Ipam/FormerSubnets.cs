@@ -37,7 +37,7 @@ public sealed class FormerSubnets(MeshContext context, Subnets subnets, Ipv6Subn
         Ipv6Subnet? automaticIpv6 = record.Traits.HasFlag(NetworkTraits.AnyIpv6Subnet) ? record.Ipv6 : null;
 
         // Subnets outside of the automatic pool have no owner, so only their creator uses them again.
-        bool mayReuse = (isAutomatic && record.FromPool) || network.Creator == context.Self;
+        bool mayReuse = (isAutomatic && record.FromPool) || network.Owner == context.Self;
         bool isWanted = mayReuse && (isAutomatic || automaticIpv6 is not null);
         if (!_noted.Add(network.Id) || !isWanted || context.Table.OpenByName(record.Name) is not null)
         {

@@ -158,6 +158,6 @@ public sealed class Subnets(MeshContext context)
 
     public string? Overlap(Block subnet, WithheldMirrors? withheld = null) => context.Table.Overlapping(subnet)
         .FirstOrDefault(other => !other.Closing && withheld?.MayBeRecreated(other, subnet.ToNetwork()) != true) is { } network
-        ? $"subnet {subnet} overlaps {network.Title}, created on {context.Table.NameOf(network.Creator)}: choose another --subnet, or remove that one"
+        ? $"subnet {subnet} overlaps {network.Title}, created on {context.Table.CreatedOn(network)}: choose another --subnet, or remove that one"
         : null;
 }

@@ -15,7 +15,7 @@ public static class Conflicts
             if (network.NameLoses)
             {
                 problems.Add(ConflictProblems.NetworkName.Raise(
-                    network.Record.Name, (network: network.Record.Name, subnets: $"{network.Record.Subnets}", host: table.NameOf(network.Creator))));
+                    network.Record.Name, (network: network.Record.Name, subnets: $"{network.Record.Subnets}", host: table.CreatedOn(network))));
             }
 
             EndpointTable endpoints = table.Endpoints(network.Id);
@@ -31,7 +31,7 @@ public static class Conflicts
         {
             if (table.SubnetWinner(network.Id) is { } winner)
             {
-                problems.Add(ConflictProblems.Subnet.Raise(network.Record.Name, (network: network.Title, host: table.NameOf(network.Creator), winner: winner.Title)));
+                problems.Add(ConflictProblems.Subnet.Raise(network.Record.Name, (network: network.Title, host: table.CreatedOn(network), winner: winner.Title)));
             }
         }
 

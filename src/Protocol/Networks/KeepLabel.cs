@@ -10,6 +10,6 @@ public static class KeepLabel
 
     /// <summary>A prune removes only what is its host's own, as it does with bridges.</summary>
     public static bool MayPrune(NodeId host, NetworkView network) => network.NameLoses
-        || (network.Creator == host && network.Record.Traits.HasFlag(NetworkTraits.FromDocker)
+        || (network.Record.Creator?.Id == host && network.Record.Traits.HasFlag(NetworkTraits.FromDocker)
             && !IsIn(network.Record.Labels));
 }

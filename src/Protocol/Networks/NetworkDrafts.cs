@@ -84,8 +84,15 @@ public sealed class NetworkDrafts(MeshContext context, PoolService pools, Subnet
         });
     }
 
-    public void Publish(NetworkId id, NetworkRecord record) =>
-        context.Journal.Put(RecordKey.Network(id), (record with { Lamport = context.NextLamport() }).Encode());
+    public void Publish(NetworkId id, NetworkRecord record)
+    {
+        NetworkRecord own = record with
+        {
+            Lamport = context.NextLamport(),
+            Creator = (context.Self, context.Table.NameOf(context.Self)),
+        };
+        context.Journal.Put(RecordKey.Network(id), own.Encode());
+    }
 
     public void Drop(NetworkId id, NetworkRecord draft)
     {

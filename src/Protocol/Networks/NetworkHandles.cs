@@ -159,7 +159,7 @@ public sealed class NetworkHandles(
             Move(binding, definition, present.Id, present.Record);
             if (former is { Closing: false })
             {
-                CloseLoser(former.Id, present.Creator);
+                CloseLoser(former.Id, present.Owner);
             }
         }
     }

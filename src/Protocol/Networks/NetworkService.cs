@@ -134,7 +134,7 @@ public sealed class NetworkService(
         subnets > SubnetsMax ? $"the network would have {subnets} IPv4 subnets: choose at most {SubnetsMax}, and larger ones" : null;
 
     private string Unpooled(Block subnet) => context.Table.OpenOverlapping(subnet) is { IsIpamOnly: true } ipamOnlyNetwork
-        ? $"subnet {subnet} is used by another driver's networks, such as one on {context.Table.NameOf(ipamOnlyNetwork.Creator)}: choose another --subnet"
+        ? $"subnet {subnet} is used by another driver's networks, such as one on {context.Table.NameOf(ipamOnlyNetwork.Owner)}: choose another --subnet"
         : $"the subnet {subnet} does not come from meshnet's IPAM driver: create the network with --ipam-driver meshnet";
 
     public void Name(long request, NameNetwork asked)
@@ -359,7 +359,7 @@ public sealed class NetworkService(
         }
 
         return context.Table.OpenByName(name) is { } other
-            ? $"network with name {name} already exists in the mesh ({CaseHint(name, other)}created on {context.Table.NameOf(other.Creator)})"
+            ? $"network with name {name} already exists in the mesh ({CaseHint(name, other)}created on {context.Table.CreatedOn(other)})"
             : null;
     }
 

@@ -34,7 +34,7 @@ internal sealed class NetworkState(NetworkId id)
 
     public NetworkRecord? Record { get; private set; }
 
-    public NodeId Creator { get; private set; }
+    public NodeId Owner { get; private set; }
 
     /// <summary>Another open network has the better claim to its name.</summary>
     public bool NameLoses { get; set; }
@@ -81,10 +81,10 @@ internal sealed class NetworkState(NetworkId id)
 
     private void Elect()
     {
-        (Creator, Record) = (default, null);
+        (Owner, Record) = (default, null);
         foreach ((NodeId owner, NetworkRecord record) in _records)
         {
-            (Creator, Record) = (owner, record);
+            (Owner, Record) = (owner, record);
             return;
         }
     }

@@ -129,6 +129,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public string NameOf(NodeId node) =>
         _nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : _formerNames.GetValueOrDefault(node) ?? $"node {node.ToShortString()}";
 
+    public string CreatedOn(NetworkView network) => network.DepartedCreator ?? NameOf(network.Owner);
+
     /// <summary>Keeps a removed node's name for messages that still mention it.</summary>
     public void RememberName(NodeId node, string name)
     {
@@ -439,7 +441,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 continue;
             }
 
-            NetworkView view = new(id, state.Record, state.Creator, state.Closing, state.NameLoses, state.Endpoints.All)
+            NetworkView view = new(id, state.Record, state.Owner, state.Closing, state.NameLoses, state.Endpoints.All)
             {
                 SubnetLoses = state.SubnetWinner is not null,
                 Uses = state.Uses,

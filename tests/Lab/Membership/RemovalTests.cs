@@ -41,6 +41,12 @@ public sealed class RemovalTests : IAsyncLifetime
         Assert.All(doctor.Where(line => line.Contains("docker-node3", StringComparison.Ordinal)), line => Assert.Contains("withdrawal of docker-node3", line));
 
         Assert.Contains("has taken over", (await Node2.MeshNet("node", "rm", "docker-node3", "--assert-off")).Output);
+        foreach (LabHost host in new[] { Node1, Node2 })
+        {
+            _ = (await host.Docker("network", "prune", "-f")).Output;
+            Assert.Matches("small .* docker-node3", (await host.MeshNet("network", "ls")).Output);
+        }
+
         for (int i = 0; i < 5; i++)
         {
             await _lab.Hosts[i % 2].RunIdle($"c{i}", "--network", "small");

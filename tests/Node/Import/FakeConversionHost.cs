@@ -79,7 +79,7 @@ internal sealed class FakeConversionHost : IConversionHost
     public FakeConversionHost WithMeshNetwork(string subnet, params NetworkUserRow[] users)
     {
         NetworkRow row = new("m", Name, subnet, 1, 0, false, "open", "there") { Labels = Pairs("meshnet.keep=true") };
-        Mesh = Mesh with { Networks = [new(row, [.. users])] };
+        Mesh = Mesh with { Networks = [new(row, [.. users]) { Owner = "there" }] };
         return this;
     }
 
@@ -152,7 +152,7 @@ internal sealed class FakeConversionHost : IConversionHost
             Assert.Empty(Mesh.Networks);
             string subnet = network.Subnet.Length > 0 ? network.Subnet : "10.16.0.0/24";
             NetworkRow row = new("m", Name, subnet, 1, 0, false, "open", "here") { Labels = network.Labels! };
-            Mesh = Mesh with { Networks = [new(row, [])] };
+            Mesh = Mesh with { Networks = [new(row, []) { Owner = "here" }] };
         });
 
     public Task RemoveMeshNetworkAsync(string name, CancellationToken cancellation) =>

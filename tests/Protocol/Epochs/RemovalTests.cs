@@ -37,7 +37,7 @@ public sealed class RemovalTests
         object[] answers = RunSome(cluster, id, [0, 1], 250, "again");
         Assert.All(answers, answer => Assert.IsType<EndpointBound>(answer));
         Assert.Equal(250, answers.Cast<EndpointBound>().Select(created => created.Address).Distinct().Count());
-        Assert.All([0, 1], i => Assert.Equal(cluster.Nodes[0], cluster.Machine(i).View.Networks[id].Creator));
+        Assert.All([0, 1], i => Assert.Equal(cluster.Nodes[0], cluster.Machine(i).View.Networks[id].Owner));
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class Hosts_leave
         Assert.All([1, 2], i =>
         {
             Assert.DoesNotContain(cluster.Nodes[0], cluster.Machine(i).View.Nodes.Keys);
-            Assert.Equal(cluster.Nodes[1], cluster.Machine(i).View.Networks[id].Creator);
+            Assert.Equal(cluster.Nodes[1], cluster.Machine(i).View.Networks[id].Owner);
         });
         for (int i = 0; i < 250; i++)
         {

@@ -56,6 +56,34 @@ public sealed class Networks_in_use_stay
         Assert.Equal(isRemoved, _cluster.Machine(2).View.Networks.GetValueOrDefault(idle) is null or { Closing: true });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_host_that_takes_a_network_over_does_not_count_as_its_creator(bool isLeave)
+    {
+        NetworkId idle = _cluster.MakeNetwork(2, "idle", traits: NetworkTraits.FromDocker);
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        if (isLeave)
+        {
+            _cluster.Send(2, LeaveMesh.Instance);
+        }
+        else
+        {
+            _cluster.Stop(2);
+            _cluster.Send(0, new RemoveNodes(["host3"], AssertOff: true));
+        }
+
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        Assert.Equal(_cluster.Nodes[0], _cluster.Machine(1).View.Networks[idle].Owner);
+
+        _cluster.Ask(0, new UnbindNetwork("engine-0-idle") { IsPrune = true });
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.True(_cluster.Machine(1).View.Networks.GetValueOrDefault(idle) is { Closing: false });
+        CreateNetwork again = new("idle", "", false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions);
+        Assert.Contains("created on host3", _cluster.Ask<Refused>(1, again).Reason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Running_and_other_containers_are_told_apart()
     {

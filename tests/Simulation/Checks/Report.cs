@@ -85,7 +85,7 @@ internal static class Report
         foreach (NetworkView network in view.Networks.Values)
         {
             text.AppendLine(
-                $"  network {network.Id.ToShortString()} {network.Record.Name} {network.Record.Subnet} of {view.Nodes.GetValueOrDefault(network.Creator)?.Name}"
+                $"  network {network.Id.ToShortString()} {network.Record.Name} {network.Record.Subnet} of {view.Nodes.GetValueOrDefault(network.Owner)?.Name}"
                 + $"{(network.Closing ? " closing" : "")}{(network.NameLoses ? " loses its name" : "")}");
             foreach (EndpointView endpoint in network.Endpoints.Values)
             {

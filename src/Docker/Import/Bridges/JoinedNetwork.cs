@@ -15,10 +15,10 @@ internal static class JoinedNetwork
         return [.. subnets.Where(subnet => subnet.Length > 0).Select(subnet => PoolOf(network, subnet))];
     }
 
-    /// <summary>The other hosts that have created a network or use it.</summary>
+    /// <summary>The other hosts that own a network or use it.</summary>
     public static IEnumerable<string> HostsOf(NetworkUsage? joined, MeshUsage mesh) => joined is null
         ? []
-        : joined.Users.Select(user => user.Host).Append(joined.Network.CreatedOn).Intersect(mesh.Hosts)
+        : joined.Users.Select(user => user.Host).Append(joined.Owner).Intersect(mesh.Hosts)
             .Except([mesh.Host]);
 
     public static Addressing AddressingOf(NetworkUsage joined) => Addressing.Of(
@@ -67,12 +67,11 @@ internal static class JoinedNetwork
         }
 
         CheckSize(addressing, containers, findings);
-        if (mesh.Unreachable.Contains(joined.Network.CreatedOn))
+        if (mesh.Unreachable.Contains(joined.Owner))
         {
             findings.Block(
                 "host-unreachable",
-                $"{joined.Network.CreatedOn}, which created the mesh network and hands out its addresses, is "
-                    + "unreachable: wait until it is back");
+                $"{joined.Owner}, which hands out the mesh network's addresses, is unreachable: wait until it is back");
         }
     }
 
