@@ -72,8 +72,8 @@ internal sealed record Incident(IncidentKind Kind, int Host, string Container, N
     /// the old address and whoever has it now. That happens without MeshNet too. The subnets are those of the bridges
     /// and of docker_gwbridge.
     /// </summary>
-    public static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> stopped) =>
-        from one in stopped
+    public static IEnumerable<Line> EndDockersFlows(IEnumerable<Container> containers) =>
+        from one in containers
         where one.HasDockersNat && Topology.PortNumbers.Any(one.CallsPeerFrom)
         group one by one.Host into host
         select new Line(host.Key, "sh -c 'for subnet in 172.29.0.0/16 172.31.224.0/20; do "
