@@ -92,10 +92,12 @@ public sealed record NetworkRecord(
     /// <summary>The IPv6 address as Docker writes it, with the prefix length; empty where the network carries only IPv4.</summary>
     public string Ipv6TextOf(uint address) => Ipv6 is { } ipv6 ? $"{Ipv6Of(address)}/{ipv6.PrefixLength}" : "";
 
-    /// <summary>The auxiliary addresses with their names, ascending.</summary>
+    /// <summary>
+    /// The auxiliary addresses with their names, ascending. Ipv4.TryParse would be too strict: earlier versions
+    /// accepted short and octal forms, and what they reserved stays reserved.
+    /// </summary>
     public IEnumerable<(uint Address, string Name)> Excluded =>
         from entry in Auxiliary
-        // Not Ipv4.TryParse: earlier versions accepted short and octal forms, and what they reserved stays reserved.
         let address = IPAddress.TryParse(entry.Value, out IPAddress? parsed) && parsed.GetAddressBytes().Length == 4 ? Ipv4.ToUnit(parsed) : (uint?)null
         where address is not null
         orderby address

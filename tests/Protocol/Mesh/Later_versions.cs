@@ -72,7 +72,8 @@ public sealed class Later_versions
         new LogVersion(1, 2),
         [
             .. new NetworkRecord(
-                "later", 5, new Block(0xAC1E0000, 24), 0xAC1E0001, 77, 0, Internal: false, FromPool: false, StateMachineCluster.NoOptions, StateMachineCluster.NoOptions).Encode(),
+                "later", 5, new Block(0xAC1E0000, 24), 0xAC1E0001, 77, 0, Internal: false, FromPool: false,
+                StateMachineCluster.NoOptions, StateMachineCluster.NoOptions) { Creator = (Later, "later") }.Encode(),
             .. Appended,
         ]);
 

@@ -148,6 +148,7 @@ public sealed class Rollbacks_are_noticed
         forged.Commit([new(Buckets.Replica, LogRows.Key(cluster.Nodes[0], key), LogRows.Value(new(key, entry.Version, null)))]);
 
         cluster.CutBetween([0], [1, 2]);
+        cluster.CutBetween([1], [2]);
         cluster.StartFrom(cluster.Nodes[1], forged);
         cluster.Pass(TimeSpan.FromSeconds(5));
         Assert.NotEqual(HashOfFirst(cluster, 1), HashOfFirst(cluster, 2));
