@@ -16,6 +16,9 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
     /// <summary>Where to send what the next <see cref="Await"/> waits for.</summary>
     protected IActorRef NextReply => new ReplyAddress((IInternalActorRef)Self, _requests + 1);
 
+    /// <summary>The code of the last refusal; null if there was none.</summary>
+    protected RefusalCode? Refusal { get; private set; }
+
     protected override void PreStart() => Begin();
 
     /// <summary>Treats a crash as a failure: the caller is notified, and no step is repeated.</summary>
@@ -53,7 +56,11 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
         Become(() =>
         {
             Receive(then);
-            Receive<Refused>(refused => fail(refused.Reason));
+            Receive<Refused>(refused =>
+            {
+                Refusal = refused.Code;
+                fail(refused.Reason);
+            });
             Receive<Status.Failure>(failure => fail(failure.Cause.Message));
             Receive<TimedOut>(_ => fail($"no answer from {whom} within {limit.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log"));
         });

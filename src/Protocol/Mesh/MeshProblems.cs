@@ -56,8 +56,8 @@ public static class MeshProblems
     public static readonly ProblemType<NoValues> RejoinUnanswered = new(
         RejoinPending,
         "this host has a new id, and keeps trying to join its mesh again",
-        Remedy.Steps("start the other hosts. If the mesh's key was rotated meanwhile, run 'meshnet reset --force', "
-            + "start the daemon, and join with a token"));
+        Remedy.Steps("wait a few seconds. If this stays, start the other hosts. Only if the mesh's key was rotated "
+            + "meanwhile, run 'meshnet reset --force', start the daemon, and join with a token"));
 
     public static readonly ProblemType<NoValues> RejoinUnsettled = new(
         RejoinPending,

@@ -144,7 +144,7 @@ public sealed class NetworkService(
             context.Outbox.Refuse(
                 request,
                 $"this host has no record of network {asked.Name}. After a restore, wait until all hosts answer. "
-                    + "Otherwise it may be left over from an earlier mesh",
+                    + "Otherwise it was removed while this host was out of the mesh, or is from an earlier mesh",
                 RefusalCode.Unsupported);
         }
         else if (binding.Draft is null)

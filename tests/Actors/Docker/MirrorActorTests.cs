@@ -75,6 +75,21 @@ public sealed class MirrorActorTests : EngineTestKit
         Assert.Equal("demo", Assert.Single(Questions<NameNetwork>()).Name);
     }
 
+    [Theory]
+    [InlineData(RefusalCode.Quarantined, false)]
+    [InlineData(RefusalCode.Unsupported, true)]
+    public void A_host_in_quarantine_does_not_advise_removing_a_network_that_its_old_store_lacks(
+        RefusalCode code, bool isAdvised)
+    {
+        Answers[typeof(NameNetwork)] = _ => new Refused("refused", code);
+        Engine.Networks.Add(Mesh.Engine(EngineDemo, "demo"));
+        Start();
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(isAdvised, Reported().Any(problem => problem.Type == DockerProblems.NetworkStray));
+        Assert.True(Questions<NameNetwork>().Length > 1);
+    }
+
     [Fact]
     public void The_loser_of_two_equal_names_gives_way_with_a_word_and_the_winner_appears()
     {

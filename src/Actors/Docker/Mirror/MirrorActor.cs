@@ -222,7 +222,7 @@ internal sealed class MirrorActor : WorkQueueActor
 
     private void OnFailed(MirrorFailed failed)
     {
-        _mirror.Failed(failed.Step, failed.Reason, Now);
+        _mirror.Failed(failed.Step, failed.Reason, Now, failed.IsQuarantined);
         // A network may have been bound before its creation failed, and only a listing shows that it does not exist.
         if (failed.Step is MirrorStep.Create create)
         {

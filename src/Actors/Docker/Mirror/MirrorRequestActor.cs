@@ -22,7 +22,8 @@ internal sealed class MirrorRequestActor(
         });
     }
 
-    protected override void Fail(string reason) => End(new MirrorFailed(step, reason));
+    protected override void Fail(string reason) =>
+        End(new MirrorFailed(step, reason, IsQuarantined: Refusal == RefusalCode.Quarantined));
 
     private Inspected ToInspected(EngineNetwork? network) => new(network is null ? null : request(network));
 

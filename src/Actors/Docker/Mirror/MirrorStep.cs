@@ -108,7 +108,7 @@ internal sealed record MirrorRetired(MirrorStep Step, string EngineNetworkId);
 /// <param name="Conflict">See <see cref="NetworkBound.Conflict"/>.</param>
 internal sealed record MirrorDone(MirrorStep Step, string? Conflict = null);
 
-internal sealed record MirrorFailed(MirrorStep Step, string Reason);
+internal sealed record MirrorFailed(MirrorStep Step, string Reason, bool IsQuarantined = false);
 
 /// <summary>The engine does not have the network any more.</summary>
 internal sealed record MirrorGone(MirrorStep Step, string EngineNetworkId);

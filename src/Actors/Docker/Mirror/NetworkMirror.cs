@@ -204,9 +204,11 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         });
     }
 
-    public void Failed(MirrorStep step, string reason, TimeSpan now)
+    /// <param name="isQuarantined">This host refuses every change, which says nothing about the network.</param>
+    public void Failed(MirrorStep step, string reason, TimeSpan now, bool isQuarantined = false)
     {
-        if (step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && HasLost(view, loser))
+        if (!isQuarantined
+            && step is MirrorStep.Announce { Engine: var loser } && _state.View is { } view && HasLost(view, loser))
         {
             // Another network owns the name or the subnet, so a retry cannot help. The next step discards this one.
             _losers[loser.Id] = reason;
@@ -226,7 +228,7 @@ public sealed class NetworkMirror(WorkQueue queue, Sabotage sabotage = Sabotage.
         }
 
         attempt.Sent = null;
-        attempt.Problem = step.Failure(reason, ForeignNetworkNamed(step.Name));
+        attempt.Problem = isQuarantined ? null : step.Failure(reason, ForeignNetworkNamed(step.Name));
         queue.Failed(step.Key, now);
         attempt.Running = null;
     }
