@@ -20,6 +20,13 @@ public sealed class WorkQueue(BackOff retry, int runningMax = int.MaxValue)
     /// <summary>Asks for a step as soon as possible, also if the key is backing off.</summary>
     public void Add(string key) => AddAt(key, TimeSpan.Zero);
 
+    /// <summary>Asks for a step now and resets the back-off, because the cause of the failures may have gone.</summary>
+    public void Retry(string key)
+    {
+        ItemOf(key).Failures = 0;
+        Add(key);
+    }
+
     /// <summary>Asks for a step at this time, unless one is due earlier anyway.</summary>
     public void AddAt(string key, TimeSpan time)
     {

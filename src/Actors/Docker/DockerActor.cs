@@ -158,6 +158,11 @@ public sealed class DockerActor : WorkQueueActor
     /// <summary>Listing waits for the first view, because there is nothing to compare it with before.</summary>
     private void OnView(MeshView view)
     {
+        if (view.HasRejoinedSince(_view))
+        {
+            _repair.Tell(new Rejoined());
+        }
+
         bool first = _view is null;
         _view = view;
         _own.Follow(view);

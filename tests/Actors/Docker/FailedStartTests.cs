@@ -46,6 +46,26 @@ public sealed class FailedStartTests : EngineTestKit
         Assert.Empty(Unrevived);
     }
 
+    [Theory]
+    [InlineData(RejoinedHosts.InPlace)]
+    [InlineData(RejoinedHosts.Elsewhere)]
+    public void One_that_waited_for_a_rejoin_starts_as_soon_as_its_address_is_free(string attribute)
+    {
+        View = Mesh.Empty.AwaitingRejoin(attribute);
+        Stopped("always", "demo", PluginMissing);
+        Engine.Refusals["start c"] = "remote: run 'meshnet rejoin' here";
+        Start();
+        Advance(TimeSpan.FromMinutes(10));
+
+        Engine.Refusals["start c"] = "remote: the removal is not confirmed yet";
+        View = Mesh.Empty;
+        Assert.EndsWith("not confirmed yet", Assert.Single(Unrevived), StringComparison.Ordinal);
+
+        Engine.Refusals.Clear();
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Empty(Unrevived);
+    }
+
     [Fact]
     public void One_whose_restart_failed_while_all_daemons_lived_is_started_at_the_next_list()
     {

@@ -247,6 +247,24 @@ public sealed class LabelsActorTests : LabelsTestKit
     }
 
     [Fact]
+    public void One_that_waited_for_a_rejoin_is_attached_at_once()
+    {
+        MeshView rejoined = View;
+        View = rejoined.AwaitingRejoin(RejoinedHosts.Elsewhere);
+        Answers[typeof(AttachContainer)] = _ => new Refused("run 'meshnet rejoin' here", RefusalCode.StepFailed);
+        Start();
+        Starting(process: 41);
+        Engine.Details[Web] = Mesh.Details('c', "web", 41);
+        Connect();
+        Advance(TimeSpan.FromSeconds(20));
+        Assert.Equal("failed", Line().State);
+
+        Answers.Clear();
+        View = rejoined;
+        Assert.Equal("attached", Line().State);
+    }
+
+    [Fact]
     public void What_is_refused_is_tried_again_more_and_more_rarely()
     {
         Answers[typeof(AttachContainer)] = _ => new Refused("network demo is full", RefusalCode.StepFailed);

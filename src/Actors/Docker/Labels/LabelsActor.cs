@@ -150,13 +150,15 @@ internal sealed class LabelsActor : WorkQueueActor
 
     private void OnView(MeshView view)
     {
+        bool hasRejoined = view.HasRejoinedSince(_view);
         _view = view;
         bool isDue = false;
         foreach (LabelledContainer failed in _containers.Values)
         {
-            if (failed is { State: LabelState.Failed, HasFailed: true } && KnownOf(failed.Request) > failed.NetworksKnown)
+            if (failed is { State: LabelState.Failed, HasFailed: true }
+                && (hasRejoined || KnownOf(failed.Request) > failed.NetworksKnown))
             {
-                Queue.Add(failed.Id);
+                Queue.Retry(failed.Id);
                 isDue = true;
             }
         }

@@ -65,6 +65,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             OnContainers(_containers);
         });
         Receive<StaleReference[]>(OnStale);
+        Receive<Rejoined>(_ => RetryFailed());
         Receive<Inspected>(OnInspected);
         Receive<NotInspected>(OnNotInspected);
         Receive<Restored>(OnRestored);
@@ -147,6 +148,13 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             _stale = stale;
             Continue(changed.Select(one => one.ContainerId));
         }
+    }
+
+    private void RetryFailed()
+    {
+        Array.ForEach([.. _failures.Keys], Queue.Retry);
+        _failures.Clear();
+        Continue();
     }
 
     private async Task<Inspected> InspectAsync(string id, ConfiguredNetwork[]? atRisk, Dependencies dependencies)
@@ -378,3 +386,6 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
 
 /// <summary>A stopped container's reference to a network that has been created again under another id (R14).</summary>
 internal sealed record StaleReference(string ContainerId, string NetworkName, string FormerId, string PresentId);
+
+/// <summary>This host's former id has been removed, so containers that waited for its addresses can start.</summary>
+internal sealed record Rejoined;
