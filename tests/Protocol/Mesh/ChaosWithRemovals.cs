@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Keys;
 using MeshNet.Testing;
 
 namespace MeshNet.Protocol.Tests.Mesh;
@@ -16,7 +17,9 @@ public sealed class ChaosWithRemovals
     private readonly SortedSet<int> _off = [];
     private readonly SortedSet<int> _targets = [];
 
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Effort.Of(40)).Select(seed => (ulong)seed)];
+    /// <summary>Seed 13 has a new host that is shut out.</summary>
+    public static TheoryData<ulong> Seeds =>
+        [.. Enumerable.Range(1, Effort.Of(40)).Union([13]).Select(seed => (ulong)seed)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -46,6 +49,8 @@ public sealed class ChaosWithRemovals
         cluster.Heal();
         cluster.Pass(TimeSpan.FromSeconds(2));
         NoteAdmissions(cluster);
+        cluster.Pass(TimeSpan.FromSeconds(10));
+        StopWhoIsShutOut(cluster, containers);
         AssertOffWhoIsOff(cluster);
         cluster.Pass(TimeSpan.FromSeconds(30));
         EndWithdrawn(cluster, containers);
@@ -101,9 +106,33 @@ public sealed class ChaosWithRemovals
         }
     }
 
+    /// <summary>
+    /// A new host whose credential did not reach the mesh before the rotation could be a removed one under a new id.
+    /// It gets no key, and tells its operator to reset and replace it.
+    /// </summary>
+    private void StopWhoIsShutOut(StateMachineCluster cluster, Containers containers)
+    {
+        SortedDictionary<int, KeyReport> reports = [];
+        foreach (int host in Enumerable.Range(0, cluster.Nodes.Count).Where(cluster.IsUp))
+        {
+            reports[host] = cluster.Ask<KeyReport>(host, GetKeyReport.Instance);
+        }
+
+        KeyReport newest = reports.Values.MaxBy(report => report.Key)!;
+        foreach (int joiner in reports.Keys.Where(host => host >= Nodes && !cluster.Machine(host).IsRemoved))
+        {
+            if (reports[joiner].Error?.Type == KeyProblems.LeftOut)
+            {
+                Assert.DoesNotContain(cluster.Nodes[joiner], newest.Admission!.Hosts.Keys);
+                _off.Add(joiner);
+                containers.EndAll(joiner);
+                cluster.Stop(joiner);
+            }
+        }
+    }
+
     private void AssertOffWhoIsOff(StateMachineCluster cluster)
     {
-        cluster.Pass(TimeSpan.FromSeconds(10));
         foreach (int off in _off)
         {
             object? answer = null;
