@@ -28,6 +28,7 @@ public sealed class CoincidenceTests
     [InlineData("2 nat: replace-server, host1 LosesPower, host1 IsRemoved.", "no remedy works without voters")]
     [InlineData("2 flat: host0 IsCutOff, key-rotate, host1 Leaves.", "the last sound host is told to reset")]
     [InlineData("3 nat: open, host1 Restarts.", "a public host does not learn of a port that it keeps closed")]
+    [InlineData("4 nat: host1 Restarts, host2 Leaves, rm-stolen.", "a host whose first digest is lost never syncs")]
     public void A_coincidence_does_not_show_the_fault_that_it_guards_against(string name, string fault)
     {
         string? violation = Enumeration.FindViolation(Coincidence.All.First(one => one.ToString() == name));

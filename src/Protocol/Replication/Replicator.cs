@@ -15,6 +15,12 @@ public sealed class Replicator(
     /// <summary>How long a new node waits for the next piece of its initial sync before it asks another peer.</summary>
     private static readonly TimeSpan InitialSyncTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// How much longer a restarted node waits before it repeats its full digest. Root hashes cannot end its first sync:
+    /// an equal one gets no answer, and its relays send it none.
+    /// </summary>
+    private static readonly TimeSpan DigestRepeatDelay = TimeSpan.FromSeconds(4);
+
     /// <summary>How often a round that heartbeats stand in for is run anyway: a relay's disk may be full.</summary>
     private static readonly TimeSpan BypassInterval = TimeSpan.FromMinutes(1);
 
@@ -84,8 +90,9 @@ public sealed class Replicator(
             return;
         }
 
+        bool isOverdue = now >= _initialSync.Until + DigestRepeatDelay + lag.Grace;
         NodeId peer = peers[random.Next(peers.Count)];
-        if (_isNewcomer == true && !IsSynced)
+        if (!IsSynced && (_isNewcomer == true || isOverdue))
         {
             SyncWith(peer);
         }

@@ -28,4 +28,19 @@ public sealed class Synced_views
         Assert.Same(machine, cluster.Machine(0));
         Assert.True(machine.View.IsSynced);
     }
+
+    [Fact]
+    public void A_node_whose_first_digest_is_lost_syncs_with_a_relay_that_never_asks_it()
+    {
+        StateMachineCluster cluster = new(2);
+        cluster.Machine(1).SetWatched([cluster.Nodes[0]]);
+        cluster.Cut.Add((cluster.Nodes[0], cluster.Nodes[1]));
+        cluster.Start(cluster.Nodes[0]);
+        cluster.Cut.Clear();
+        Assert.False(cluster.Machine(0).View.IsSynced);
+
+        cluster.Pass(TimeSpan.FromSeconds(7));
+
+        Assert.True(cluster.Machine(0).View.IsSynced);
+    }
 }
