@@ -104,7 +104,10 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
             {
                 _decided.Remove(answer);
                 IEnumerable<string> left = answer.Removal.Left.SelectMany(DescribeDeparted);
-                IEnumerable<string> sentences = answer.Removal.Targets.Select(Describe).Concat(left).Concat(answer.Removal.Targets.SelectMany(Admitted));
+                IEnumerable<string> sentences = answer.Removal.Targets
+                    .Select(target => Describe(target, answer.Removal.IsReplacement))
+                    .Concat(left)
+                    .Concat(answer.Removal.Targets.SelectMany(Admitted));
                 context.Outbox.Reply(answer.Removal.Request, new NodesRemoved(string.Join("; ", sentences)));
             }
         }
@@ -253,13 +256,15 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
         _decided.Add((wanted, context.Now + ReplyTimeout));
     }
 
-    private string Describe(RemovalTarget target)
+    private string Describe(RemovalTarget target, bool isReplacement)
     {
         Removal removal = context.Epochs.Removals[target.Node];
         string successor = context.Table.NameOf(context.Epochs.SuccessorOf(removal));
         if (logs.IsSettled(target.Node))
         {
-            return $"{TitleOf(target)} was removed, and {successor} has taken over its addresses and networks";
+            return isReplacement
+                ? $"{TitleOf(target)} was removed, and its addresses can be used again"
+                : $"{TitleOf(target)} was removed, and {successor} has taken over its addresses and networks";
         }
 
         string[] missing = [.. orphans.WaitsFor(removal)];

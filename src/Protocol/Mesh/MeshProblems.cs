@@ -61,7 +61,8 @@ public static class MeshProblems
 
     public static readonly ProblemType<NoValues> RejoinUnsettled = new(
         RejoinPending,
-        "this host takes over its former addresses, clients and exposed networks once all hosts have confirmed that",
+        "this host regains its fixed addresses, clients and exposed networks once all hosts have confirmed the "
+            + "removal of its former id",
         Remedy.Inspect("meshnet node ls"));
 
     public static readonly ProblemType<(string name, string reason)> NotTakenOver = new(
