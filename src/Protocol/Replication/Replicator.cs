@@ -16,8 +16,8 @@ public sealed class Replicator(
     private static readonly TimeSpan InitialSyncTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How much longer a restarted node waits before it repeats its full digest. Root hashes cannot end its first sync:
-    /// an equal one gets no answer, and its relays send it none.
+    /// A restarted node that is not synced repeats its full digest this long after <see cref="InitialSyncTimeout"/>.
+    /// Sending root hashes is not enough: an equal one gets no answer, and behind NAT no peer may send it one.
     /// </summary>
     private static readonly TimeSpan DigestRepeatDelay = TimeSpan.FromSeconds(4);
 
