@@ -154,9 +154,7 @@ internal sealed class CloneCheck(SwimContext context, Refutation self)
         if (known.Incarnation.Epoch > context.Identity.FormerEpoch)
         {
             _isOld = true;
-            self.Quarantine(
-                $"other hosts know of a later start of this host, at {known.Address}: its state was restored from an "
-                + $"older copy, or this machine is a clone. {RejoinAdvice.Text}");
+            self.Quarantine(RejoinAdvice.OfLaterStart(known.Address));
         }
     }
 

@@ -138,10 +138,7 @@ internal sealed class Refutation(SwimContext context, Broadcaster broadcaster)
             context.Table.Annotate(view => view with { HasCopyYielded = true });
         }
 
-        Quarantine(
-            $"other hosts know of start {claimed.Incarnation.Epoch} of this host at {claimed.Address}, but this is start {epoch} at "
-            + $"{self.Address}: its state was restored from an older copy, or another machine runs a copy of it. "
-            + RejoinAdvice.Text);
+        Quarantine(RejoinAdvice.OfLaterStart(claimed.Address));
         if (Double is null && claimed.Incarnation.Epoch > _replacedEpoch)
         {
             // This machine answers the probes for that start, which would stay alive for ever. It is replaced only

@@ -7,4 +7,8 @@ internal static class RejoinAdvice
     public const string Text =
         "No container can start here until it has a new id, which it takes by itself once no other machine runs as "
         + "this host. If one does, run 'meshnet rejoin --clone' on the one that is the copy";
+
+    public static string OfLaterStart(IPEndPoint address) =>
+        $"other hosts know of a later start of this host, at {address}: its state was restored from an older copy, "
+        + $"or another machine runs a copy of it. {Text}";
 }

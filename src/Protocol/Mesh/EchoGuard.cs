@@ -79,11 +79,11 @@ internal sealed class EchoGuard(MeshContext context)
         }
 
         string reason =
-            $"this host is in quarantine: {context.Table.NameOf(peer)} has this host's records up to version {version}, and this host's own store "
-            + "lacks some of them: the store was restored from an older copy, or another machine runs a copy of it. "
+            $"this host is in quarantine: {context.Table.NameOf(peer)} has records of this host that its own store "
+            + "lacks: the store was restored from an older copy, or another machine runs a copy of it. "
             + RejoinAdvice.Text;
         Begin(reason);
-        context.Outbox.Warn(reason);
+        context.Outbox.Warn($"{reason}. The other host has version {version} of this host's log");
     }
 
     /// <summary>Quarantines without persisting it, for a reason that each start detects again, such as a removal.</summary>

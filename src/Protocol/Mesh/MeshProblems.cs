@@ -10,7 +10,7 @@ public static class MeshProblems
     };
 
     public static readonly ProblemType<string> Quarantined = new(
-        "host-quarantined", Severity.Critical, "{reason}", Remedy.Fix("meshnet rejoin"))
+        "host-quarantined", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
         Help = "The host allocates no addresses, because its state database is an old copy or has lost records, or because it is a clone or has one. The message says which, "

@@ -13,8 +13,8 @@ internal static class ProblemExamples
 
     public static readonly ImmutableDictionary<string, string> ByCode = new Dictionary<string, string>
     {
-        ["host-quarantined"] = "other hosts know of start {7} of this host at {192.168.205.12:7947}, but this is start {5} at {192.168.205.12:7947}: its state was restored "
-            + "from an older copy, or another machine runs a copy of it. "
+        ["host-quarantined"] = "other hosts know of a later start of this host, at {192.168.205.12:7947}: its state "
+            + "was restored from an older copy, or another machine runs a copy of it. "
             + "{}No container can start here until it has a new id, which it takes by itself once no other machine "
             + "runs as this host. If one does, run 'meshnet rejoin --clone' on the one that is the copy",
         ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
