@@ -79,7 +79,8 @@ public static class DockerProblems
         "container-cut-off",
         Severity.Critical,
         "container {container} is cut off from network {network}, because this host has rejoined the mesh, "
-            + "or its state database was lost or restored",
+            + "or its state database was lost or restored. Unless you have just run 'meshnet rejoin', it needs a "
+            + "restart",
         Remedy.Fix("docker restart {container}"))
     {
         Help = "After `meshnet rejoin`, the daemon connects such containers again by itself, one at a time. "

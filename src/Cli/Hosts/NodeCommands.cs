@@ -11,7 +11,10 @@ public static class NodeListCommand
     public static Command Create(CliContext context)
     {
         Option<string> timeout = HostReplies.Timeout("2s", "Timeout for each host's uptime, memory and clock, up to 1m");
-        Option<bool> all = new("--all") { Description = "Show every column, and the hosts that left or were removed, as in output to a pipe or a file" };
+        Option<bool> all = new("--all")
+        {
+            Description = "Show every column, and the hosts that have left, as in output to a pipe or a file",
+        };
         Command command = new("ls", "List the hosts of the mesh, and this host's path to each") { context.Json, all, timeout };
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {

@@ -77,6 +77,8 @@ public static class ProblemRegistry
         // The rejoin frees the addresses and names for which these wait.
         new(MeshProblems.RejoinPending, [DockerProblems.CutOff, DriverProblems.UnknownLink]),
         new(MeshProblems.Removed, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing]),
+        // The link is that of the container, which the cause names.
+        new(DockerProblems.CutOff, [DriverProblems.UnknownLink]),
         new(DockerProblems.CutOff, [LabelProblems.IngressWithoutNetwork]) { IsPerSubject = true },
         // A removed host no longer hears how these go on.
         new(MeshProblems.Removed, [EpochProblems.RemovalPending, KeyProblems.HostsAway]),

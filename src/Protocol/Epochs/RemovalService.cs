@@ -274,7 +274,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     private IEnumerable<string> Admitted(RemovalTarget target) =>
         context.Admissions.AdmittedBy(target.Node).Select(context.Table.NameOf).Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } hosts
-            ? [$"{TitleOf(target)} let in {string.Join(", ", hosts)}: remove any that you do not know"]
+            ? [$"{TitleOf(target)} let in {string.Join(", ", hosts)}: if it was compromised, check those hosts too"]
             : [];
 
     private string NoMajority(PendingRemoval wanted)

@@ -30,6 +30,13 @@ public sealed class ProblemFilterTests : IDisposable
         Assert.Equal(["host-quarantined "], Shown(DockerProblems.CutOff.Raise("web", (container: "web", network: "demo")), MeshProblems.Quarantined.Raise("", "a clone")));
 
     [Fact]
+    public void A_container_that_is_cut_off_is_not_reported_again_by_its_link() => Assert.Equal(
+        ["container-cut-off web"],
+        Shown(
+            DockerProblems.CutOff.Raise("web", (container: "web", network: "demo")),
+            (DriverProblems.UnknownLink with { Delay = TimeSpan.Zero }).Raise("mn1", (network: "demo", link: "mn1"))));
+
+    [Fact]
     public void The_reason_for_a_quarantine_is_shown_once() =>
         Assert.Equal(["host-quarantined "], Shown(ContainerProblems.NotUpdated.Raise("", "a clone"), MeshProblems.Quarantined.Raise("", "a clone")));
 
