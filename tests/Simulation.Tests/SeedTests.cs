@@ -53,6 +53,7 @@ public sealed class SeedTests
     [InlineData(320072244, 5)] // A joiner loses power before it has the mesh's state, and the key is rotated meanwhile.
     [InlineData(3620255701, 3, true)] // A network is created again with another subnet while other hosts use the old one.
     [InlineData(111481718, 3, true)] // Of the two hosts that remain, only one has the other in its admin cluster.
+    [InlineData(864796352, 3, true)] // A restored store holds the address of a running container for its predecessor.
     [InlineData(3561215131, 5)] // A host joins through a removed one, and then rotates the key alone.
     [InlineData(960907635, 3)] // A slow redefinition of a network ends after the old one is back and in use.
     [InlineData(960907907, 5)] // The power fails in a commit that follows an unsynced write.

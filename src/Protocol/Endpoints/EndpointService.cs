@@ -297,19 +297,21 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     /// <summary>Deletes endpoints that the engine no longer has, and expires unused reservations (R4).</summary>
     public void Reconcile(ReconcileEngine listing)
     {
+        HashSet<(NetworkId Network, uint Address)> stale = [];
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
         {
             if (endpoint.Record.Kind is not (EndpointKind.Host or EndpointKind.Client) && !listing.Endpoints.Contains(endpoint.Id)
                 && _madeAt.GetValueOrDefault(endpoint.Id) < listing.ListedAt)
             {
                 End(endpoint);
+                stale.Add((endpoint.Network, endpoint.Record.Address));
             }
         }
 
         ILookup<NetworkId?, uint> unrecorded = listing.Unrecorded.ToLookup(used => networks.Find(used.EngineNetworkId)?.Network, used => used.Address);
         foreach (NetworkView network in context.Table.Networks.Where(network => network.IsIpamOnly ? networks.IsBound(network.Id) : unrecorded.Contains(network.Id)))
         {
-            Retain(network, network.IsIpamOnly ? listing.Addresses : unrecorded[network.Id], listing.ListedAt);
+            Retain(network, network.IsIpamOnly ? listing.Addresses : unrecorded[network.Id], listing.ListedAt, stale);
         }
 
         foreach ((NetworkId network, AddressAllocator allocator) in context.Allocators.All)
@@ -334,14 +336,16 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     }
 
     /// <summary>Reserves addresses that containers use but this host has no record of, because its store was lost or rolled back, or the reservation expired.</summary>
-    private void Retain(NetworkView network, IEnumerable<uint> used, TimeSpan listedAt)
+    /// <param name="stale">Addresses that this listing has freed. No release by Docker has outdated their use.</param>
+    private void Retain(
+        NetworkView network, IEnumerable<uint> used, TimeSpan listedAt, HashSet<(NetworkId, uint)> stale)
     {
         AddressAllocator allocator = context.Allocators.Open(network.Id, network.Record, context.Now);
         foreach (uint address in used.Where(allocator.IsVacant))
         {
             AddressState? state = allocator.State(address);
-            bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.Until > listedAt + context.Settings.HoldTime;
-            if (!isReleasedSince)
+            bool isReleasedSince = state is { Phase: AddressPhase.Held } && state.ReleasedAt > listedAt;
+            if (!isReleasedSince || stale.Contains((network.Id, address)))
             {
                 allocator.Reserve(address, context.Now, state?.Container ?? "");
             }

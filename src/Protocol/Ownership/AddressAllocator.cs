@@ -220,7 +220,8 @@ public sealed class AddressAllocator
         former = container.Length > 0 ? container : former;
         Forget(former);
         Predecessors.Add(name, address);
-        Set(address, new(AddressPhase.Held, default, now + _settings.HoldTime, former, byLabel) { Name = name });
+        AddressState held = new(AddressPhase.Held, default, now + _settings.HoldTime, former, byLabel);
+        Set(address, held with { Name = name, ReleasedAt = now });
         _nextHoldEnd = now + _settings.HoldTime < _nextHoldEnd ? now + _settings.HoldTime : _nextHoldEnd;
     }
 

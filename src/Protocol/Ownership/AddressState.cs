@@ -24,4 +24,7 @@ public sealed record AddressState(AddressPhase Phase, EndpointId Endpoint, TimeS
 {
     /// <summary>That container's name when it stopped, or when the address was reserved; empty if unknown.</summary>
     public string Name { get; init; } = "";
+
+    /// <summary>When the hold began. It is not stored, and so is zero for a hold from before this start.</summary>
+    public TimeSpan ReleasedAt { get; init; }
 }

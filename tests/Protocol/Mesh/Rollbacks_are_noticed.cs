@@ -117,6 +117,27 @@ public sealed class Rollbacks_are_noticed
         Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "new", lost.Address));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_address_of_a_running_container_stays_taken_although_the_old_store_has_its_predecessor(bool hasEnded)
+    {
+        StateMachineCluster cluster = new(1);
+        NetworkId id = cluster.MakeNetwork(0, "demo", "172.30.0.0/24");
+        EndpointBound first = Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "first"));
+        MemoryStore old = cluster.Copy(0);
+        cluster.Ask(0, new DeleteEndpoint(first.Endpoint));
+        old = hasEnded ? cluster.Copy(0) : old;
+        EndpointBound lost = Assert.IsType<EndpointBound>(cluster.Run(0, id, "demo", "lost", first.Address));
+        cluster.StartFrom(cluster.Nodes[0], old);
+
+        // A listing judges only what is older than its grace period, which reaches back to before the start.
+        ReconcileEngine listing = new(["engine-0-demo"], [lost.Endpoint], [], TimeSpan.FromTicks(1));
+        cluster.Ask<Acknowledged>(0, listing with { Unrecorded = [("engine-0-demo", lost.Address)] });
+
+        Assert.IsType<Refused>(cluster.Run(0, id, "demo", "new", lost.Address));
+    }
+
     [Fact]
     public void A_late_digest_of_the_owner_does_not_let_a_damaged_replica_replace_a_sound_one()
     {
