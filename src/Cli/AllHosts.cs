@@ -43,12 +43,12 @@ public sealed class AllHosts
         if (!AreAsked(parsed))
         {
             using DaemonClient daemon = context.Connect(parsed);
-            T[] own = await daemon.GetAsync($"/meshnet/{route}", type, cancellation).ConfigureAwait(false);
+            T[] own = await daemon.GetAsync($"/meshnet/{route}", type, cancellation);
             context.Show(parsed, own, type, output => print(output, own));
             return;
         }
 
-        ImmutableArray<HostReply<T[]>> replies = await ShowAsync(context, parsed, route, null, type, PrintNamed, cancellation).ConfigureAwait(false);
+        ImmutableArray<HostReply<T[]>> replies = await ShowAsync(context, parsed, route, null, type, PrintNamed, cancellation);
         Evaluate(replies, _ => true);
 
         void PrintNamed(TextWriter output, string host, T[] rows)
@@ -73,7 +73,7 @@ public sealed class AllHosts
     {
         TextWriter output = parsed.InvocationConfiguration.Output;
         ImmutableArray<HostReply<T>>.Builder replies = ImmutableArray.CreateBuilder<HostReply<T>>();
-        await foreach (HostReply<T> reply in AskAsync(context, parsed, route, body, type, cancellation).ConfigureAwait(false))
+        await foreach (HostReply<T> reply in AskAsync(context, parsed, route, body, type, cancellation))
         {
             replies.Add(reply);
             if (parsed.GetValue(context.Json))
@@ -100,7 +100,7 @@ public sealed class AllHosts
     {
         TimeSpan timeout = HostReplies.ReadTimeout(parsed.GetValue(_timeout)!);
         using DaemonClient daemon = context.Connect(parsed);
-        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, route, body, type, timeout, cancellation).ConfigureAwait(false))
+        await foreach (HostReply<T> reply in HostReplies.AskAsync(daemon, route, body, type, timeout, cancellation))
         {
             yield return reply;
         }

@@ -53,33 +53,33 @@ public sealed class CliContext
             streams.Error = new TerminalWriter(streams.Error) { Width = TerminalWriter.WidthOf(streams.Error) };
             try
             {
-                await command(parsed, cancellation).ConfigureAwait(false);
+                await command(parsed, cancellation);
                 return 0;
             }
             catch (CliException error) when (error.Command.Length > 0 && TerminalWriter.WidthOf(streams.Error) > 0)
             {
                 string[] around = error.Message.Split(error.Command, 2);
-                await FailAsync(parsed, around[0].TrimEnd(), Failed).ConfigureAwait(false);
+                await FailAsync(parsed, around[0].TrimEnd(), Failed);
                 TerminalWriter.Unwrapped(streams.Error).WriteLine($"  {error.Command}{around.ElementAtOrDefault(1)}");
                 return Failed;
             }
             catch (CliException error)
             {
-                return await FailAsync(parsed, error.Message, Failed).ConfigureAwait(false);
+                return await FailAsync(parsed, error.Message, Failed);
             }
             catch (Exception error) when (cancellation.IsCancellationRequested && error is OperationCanceledException)
             {
-                return await FailAsync(parsed, "interrupted: 'meshnet status' shows whether the command took effect", Interrupted).ConfigureAwait(false);
+                return await FailAsync(parsed, "interrupted: 'meshnet status' shows whether the command took effect", Interrupted);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                return await FailAsync(parsed, error.Message, Failed).ConfigureAwait(false);
+                return await FailAsync(parsed, error.Message, Failed);
             }
             catch (Exception defect)
             {
                 foreach (string line in $"meshnet: this is a bug in meshnet, please report it: {defect}".Split('\n'))
                 {
-                    await streams.Error.WriteLineAsync(line, CancellationToken.None).ConfigureAwait(false);
+                    await streams.Error.WriteLineAsync(line, CancellationToken.None);
                 }
 
                 return Failed;
@@ -88,7 +88,7 @@ public sealed class CliContext
 
     private static async Task<int> FailAsync(ParseResult parsed, string reason, int exitCode)
     {
-        await parsed.InvocationConfiguration.Error.WriteLineAsync($"meshnet: {reason}").ConfigureAwait(false);
+        await parsed.InvocationConfiguration.Error.WriteLineAsync($"meshnet: {reason}");
         return exitCode;
     }
 }

@@ -49,14 +49,14 @@ internal static class HostReplies
         [EnumeratorCancellation] CancellationToken cancellation)
         where T : class
     {
-        NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
+        NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation);
         string path = string.Create(CultureInfo.InvariantCulture, $"/meshnet/all/{route}?timeout={timeout.TotalMilliseconds:0}ms");
         long began = Stopwatch.GetTimestamp();
         using HttpRequestMessage request = new(body is null ? HttpMethod.Get : HttpMethod.Post, path) { Content = body };
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(timeout + Slack);
-        using StreamReader lines = new(await InTimeAsync(() => daemon.OpenAsync(request, limit.Token), cancellation).ConfigureAwait(false));
-        while (await InTimeAsync(() => lines.ReadLineAsync(limit.Token).AsTask(), cancellation).ConfigureAwait(false) is { } text)
+        using StreamReader lines = new(await InTimeAsync(() => daemon.OpenAsync(request, limit.Token), cancellation));
+        while (await InTimeAsync(() => lines.ReadLineAsync(limit.Token).AsTask(), cancellation) is { } text)
         {
             TimeSpan after = Stopwatch.GetElapsedTime(began);
             HostLine line = JsonSerializer.Deserialize(text, LineJson.Default.HostLine)
@@ -69,7 +69,7 @@ internal static class HostReplies
     {
         try
         {
-            return await step().ConfigureAwait(false);
+            return await step();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

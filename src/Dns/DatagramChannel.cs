@@ -57,8 +57,8 @@ internal sealed class DatagramChannel : IDisposable
         try
         {
             DnsHeader.WriteId(message, id);
-            await _socket.SendAsync(message, SocketFlags.None, cancellation).ConfigureAwait(false);
-            byte[]? reply = await pending.Reply.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            await _socket.SendAsync(message, SocketFlags.None, cancellation);
+            byte[]? reply = await pending.Reply.Task.WaitAsync(cancellation);
             if (reply is not null)
             {
                 query.AsSpan(0, sizeof(ushort)).CopyTo(reply);
@@ -89,7 +89,7 @@ internal sealed class DatagramChannel : IDisposable
         {
             while (true)
             {
-                int length = await _socket.ReceiveAsync(buffer, SocketFlags.None).ConfigureAwait(false);
+                int length = await _socket.ReceiveAsync(buffer, SocketFlags.None);
                 Take(buffer.AsSpan(0, length));
             }
         }

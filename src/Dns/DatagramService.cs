@@ -69,8 +69,8 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
         try
         {
             byte[] reply =
-                await resolver.ForwardAsync(message, DnsTransport.Datagram, isDiagnosis).ConfigureAwait(false);
-            await socket.SendToAsync(reply, SocketFlags.None, client, stopping).ConfigureAwait(false);
+                await resolver.ForwardAsync(message, DnsTransport.Datagram, isDiagnosis);
+            await socket.SendToAsync(reply, SocketFlags.None, client, stopping);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException or SocketException)
         {

@@ -13,7 +13,7 @@ internal static class DnsStream
     public static async Task<byte[]?> ReadAsync(Stream stream, CancellationToken cancellation)
     {
         byte[] length = new byte[LengthBytes];
-        int read = await stream.ReadAtLeastAsync(length, LengthBytes, throwOnEndOfStream: false, cancellation).ConfigureAwait(false);
+        int read = await stream.ReadAtLeastAsync(length, LengthBytes, throwOnEndOfStream: false, cancellation);
         if (read == 0)
         {
             return null;
@@ -25,7 +25,7 @@ internal static class DnsStream
         }
 
         byte[] message = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
-        await stream.ReadExactlyAsync(message, cancellation).ConfigureAwait(false);
+        await stream.ReadExactlyAsync(message, cancellation);
         return message;
     }
 
@@ -35,7 +35,7 @@ internal static class DnsStream
         byte[] framed = new byte[LengthBytes + message.Length];
         BinaryPrimitives.WriteUInt16BigEndian(framed, (ushort)message.Length);
         message.CopyTo(framed.AsMemory(LengthBytes));
-        await stream.WriteAsync(framed, cancellation).ConfigureAwait(false);
+        await stream.WriteAsync(framed, cancellation);
     }
 
     /// <summary>Connects, sends the query and waits for the matching reply.</summary>
@@ -43,10 +43,10 @@ internal static class DnsStream
     /// <exception cref="SocketException">The connection was refused.</exception>
     public static async Task<byte[]> ExchangeAsync(Socket socket, EndPoint server, byte[] query, CancellationToken cancellation)
     {
-        await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
+        await socket.ConnectAsync(server, cancellation);
         await using NetworkStream stream = new(socket, ownsSocket: false);
-        await WriteAsync(stream, query, cancellation).ConfigureAwait(false);
-        byte[] reply = await ReadAsync(stream, cancellation).ConfigureAwait(false)
+        await WriteAsync(stream, query, cancellation);
+        byte[] reply = await ReadAsync(stream, cancellation)
             ?? throw new EndOfStreamException($"{server} closed the connection without a reply");
         return DnsReply.Matches(query, reply, out _) && DnsReply.IsComplete(reply)
             ? reply

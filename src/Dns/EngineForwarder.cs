@@ -26,13 +26,13 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         // Two attempts: the first may only reveal that the resolver's port has changed.
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            DatagramChannel? channel = await OpenChannelAsync(cancellation).ConfigureAwait(false);
+            DatagramChannel? channel = await OpenChannelAsync(cancellation);
             if (channel is null)
             {
                 return null;
             }
 
-            if (await channel.AskAsync(query, cancellation).ConfigureAwait(false) is { } reply)
+            if (await channel.AskAsync(query, cancellation) is { } reply)
             {
                 return reply;
             }
@@ -43,13 +43,13 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 
     private async Task<byte[]?> AskByStreamAsync(byte[] query, CancellationToken cancellation)
     {
-        if (_streamPort is > 0 and int known && await ExchangeAsync(known, query, cancellation).ConfigureAwait(false) is { } reply)
+        if (_streamPort is > 0 and int known && await ExchangeAsync(known, query, cancellation) is { } reply)
         {
             return reply;
         }
 
         int port = _streamPort = FindPort(ProtocolType.Tcp) ?? 0;
-        return port == 0 ? null : await ExchangeAsync(port, query, cancellation).ConfigureAwait(false);
+        return port == 0 ? null : await ExchangeAsync(port, query, cancellation);
     }
 
     private async Task<byte[]?> ExchangeAsync(int port, byte[] query, CancellationToken cancellation)
@@ -57,7 +57,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         try
         {
             using Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
-            return await DnsStream.ExchangeAsync(socket, new IPEndPoint(Address, port), query, cancellation).ConfigureAwait(false);
+            return await DnsStream.ExchangeAsync(socket, new IPEndPoint(Address, port), query, cancellation);
         }
         catch (Exception exception) when (exception is SocketException or IOException)
         {
@@ -73,7 +73,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
             return open;
         }
 
-        await _opening.WaitAsync(cancellation).ConfigureAwait(false);
+        await _opening.WaitAsync(cancellation);
         try
         {
             if (_channel is { IsBroken: false } opened)
@@ -88,7 +88,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
 
             Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
             SandboxSockets.MakeRoomForBursts(socket);
-            await socket.ConnectAsync(new IPEndPoint(Address, port), cancellation).ConfigureAwait(false);
+            await socket.ConnectAsync(new IPEndPoint(Address, port), cancellation);
             DatagramChannel channel = new(socket);
             Volatile.Write(ref _channel, channel);
             if (_closed)

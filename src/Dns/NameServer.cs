@@ -324,7 +324,7 @@ internal sealed class NameServer : INameServer
         for (Task next = _guard.Updated; IsMissing(); next = _guard.Updated)
         {
             _shared.Drifted?.Invoke(Path);
-            await next.ConfigureAwait(false);
+            await next;
         }
 
         bool IsMissing() => _guard.Installed?.Contains(name) == false && _guard.IsStale(_resolver.Table);
@@ -334,7 +334,7 @@ internal sealed class NameServer : INameServer
     {
         try
         {
-            await (await Task.WhenAny(services).ConfigureAwait(false)).ConfigureAwait(false);
+            await (await Task.WhenAny(services));
         }
         catch (Exception exception)
         {

@@ -71,7 +71,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(sandbox);
         NetworkNamespace opened =
-            await SandboxNamespace.OpenAsync(sandbox.Path, _sandboxes, _settings.SandboxAppears, cancellation).ConfigureAwait(false);
+            await SandboxNamespace.OpenAsync(sandbox.Path, _sandboxes, _settings.SandboxAppears, cancellation);
         try
         {
             if (opened.Inode == _ownInode)
@@ -79,20 +79,20 @@ public sealed class NameServers : INameServers, IAsyncDisposable
                 throw new IOException("it is in the host's own network namespace, which meshnet does not serve");
             }
 
-            await _starts.WaitAsync(cancellation).ConfigureAwait(false);
+            await _starts.WaitAsync(cancellation);
             try
             {
                 // The sandbox's previous server may still be cleaning up, and would remove the new rules along with its own.
                 foreach (NameServer former in _servers.Keys.Where(server => server.Path == sandbox.Path))
                 {
-                    await former.SuspendAsync().ConfigureAwait(false);
+                    await former.SuspendAsync();
                 }
 
-                NameServer server = await OwnThread.RunAsync(() => NameServer.Start(opened, sandbox, table, _shared)).ConfigureAwait(false);
+                NameServer server = await OwnThread.RunAsync(() => NameServer.Start(opened, sandbox, table, _shared));
                 _servers.TryAdd(server, 0);
                 if (_stopping.IsCancellationRequested)
                 {
-                    await server.SuspendAsync().ConfigureAwait(false);
+                    await server.SuspendAsync();
                 }
 
                 return server;
@@ -112,10 +112,10 @@ public sealed class NameServers : INameServers, IAsyncDisposable
     /// <summary>Suspends every server, so that Docker's resolver takes over at once instead of after the rules expire.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _beats.ConfigureAwait(false);
+        await _stopping.CancelAsync();
+        await _beats;
         ParallelOptions atOnce = new() { MaxDegreeOfParallelism = ThreadsMax };
-        await Parallel.ForEachAsync(_servers.Keys, atOnce, (server, _) => new(server.SuspendAsync())).ConfigureAwait(false);
+        await Parallel.ForEachAsync(_servers.Keys, atOnce, (server, _) => new(server.SuspendAsync()));
         _loop.Dispose();
         _sandboxes.Dispose();
         _stopping.Dispose();
@@ -136,7 +136,7 @@ public sealed class NameServers : INameServers, IAsyncDisposable
         using PeriodicTimer timer = new(interval);
         try
         {
-            while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(stopping))
             {
                 foreach (NameServer server in _servers.Keys)
                 {

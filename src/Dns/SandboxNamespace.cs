@@ -33,12 +33,12 @@ internal static class SandboxNamespace
                 // The mount follows the file at once, and has no event. A dockerd with its own mounts may see another directory at this path.
                 if (!EngineMounts.OfThisHost.AreSeparate && Path.GetDirectoryName(path) is { } directory && watch.NextFileIn(directory) is { } file && !File.Exists(path))
                 {
-                    await Task.WhenAny(file, Task.Delay(s_watchTimeout, limit.Token)).Unwrap().ConfigureAwait(false);
+                    await Task.WhenAny(file, Task.Delay(s_watchTimeout, limit.Token)).Unwrap();
                     began = Stopwatch.GetTimestamp();
                 }
                 else
                 {
-                    await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token).ConfigureAwait(false);
+                    await Task.Delay(StartPause.After(Stopwatch.GetElapsedTime(began)), limit.Token);
                 }
             }
         }

@@ -33,7 +33,7 @@ internal sealed partial class SandboxResolver
         if (_table.Lookups is { IsPending: true })
         {
             Task timeout = Task.Delay(settings.UpstreamTimeout, stopping);
-            await WaitWhileAsync(table => table.Lookups is { IsPending: true }, timeout).ConfigureAwait(false);
+            await WaitWhileAsync(table => table.Lookups is { IsPending: true }, timeout);
         }
 
         if (_table.Lookups is not { } rules)
@@ -41,7 +41,7 @@ internal sealed partial class SandboxResolver
             return LookupPath.Usual;
         }
 
-        if (await IsNeighbourAsync(name, rules).ConfigureAwait(false))
+        if (await IsNeighbourAsync(name, rules))
         {
             return rules.GuardsEngine ? LookupPath.Engine : LookupPath.Usual;
         }
@@ -56,14 +56,14 @@ internal sealed partial class SandboxResolver
             // A query on a link that has no rules yet would be dropped.
             if (!_hasLinkRules)
             {
-                await AskObserverAsync(name, countsRefusal: false).ConfigureAwait(false);
+                await AskObserverAsync(name, countsRefusal: false);
                 _hasLinkRules = true;
             }
 
             return reach == SandboxReach.Outside ? LookupPath.Exit : LookupPath.Usual;
         }
 
-        if (await IsListedAsync(name, rules, isDiagnosis).ConfigureAwait(false))
+        if (await IsListedAsync(name, rules, isDiagnosis))
         {
             return reach == SandboxReach.Outside ? LookupPath.Listed : LookupPath.Usual;
         }
@@ -80,12 +80,12 @@ internal sealed partial class SandboxResolver
     /// <summary>Docker reports a neighbour a moment after its start, so an unknown short name waits for that.</summary>
     private async Task<bool> IsNeighbourAsync(string name, LookupRules rules)
     {
-        await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
+        await WaitForReportAsync(table => table.Container.IsPending);
         bool mayBeNew = rules.GuardsEngine && !name.Contains('.') && !_table.Container.LocalNetworks.IsEmpty;
         if (mayBeNew && !_table.HasLocal(name))
         {
             Task timeout = Task.Delay(settings.StartWait, stopping);
-            await WaitWhileAsync(table => !table.HasLocal(name), timeout).ConfigureAwait(false);
+            await WaitWhileAsync(table => !table.HasLocal(name), timeout);
         }
 
         return _table.HasLocal(name);
@@ -105,7 +105,7 @@ internal sealed partial class SandboxResolver
         }
 
         bool countsRefusal = !isDiagnosis && !LookupRules.AllowsAnyName(rules.List) && !IsSearchAttempt(name);
-        return await AskObserverAsync(name, countsRefusal).ConfigureAwait(false);
+        return await AskObserverAsync(name, countsRefusal);
     }
 
     /// <summary>Whether a resolver library has appended a search domain to a name that it also asks alone.</summary>
@@ -119,8 +119,7 @@ internal sealed partial class SandboxResolver
     private async Task<bool> AskObserverAsync(string name, bool countsRefusal) =>
         FindObserver() is { } observer
         && await observer.AskAsync(name, countsRefusal)
-            .WaitAsync(settings.ForwardTimeout, stopping)
-            .ConfigureAwait(false);
+            .WaitAsync(settings.ForwardTimeout, stopping);
 
     /// <summary>Docker's resolver would forward other types. The guard cannot read TCP, so UDP is used.</summary>
     private async Task<byte[]?> AskForNeighbourAsync(byte[] message, DnsQuestion question)
@@ -131,8 +130,8 @@ internal sealed partial class SandboxResolver
             return Empty(message, NameAnswer.NoData);
         }
 
-        await AdmitToEngine($"{question.Name}").WaitAsync(settings.UpstreamTimeout, stopping).ConfigureAwait(false);
-        return await AskEngineAsync(message, DnsTransport.Datagram).ConfigureAwait(false);
+        await AdmitToEngine($"{question.Name}").WaitAsync(settings.UpstreamTimeout, stopping);
+        return await AskEngineAsync(message, DnsTransport.Datagram);
     }
 
     /// <summary>The query is the container's own traffic, so its link's rules send it to the exit.</summary>
@@ -148,18 +147,18 @@ internal sealed partial class SandboxResolver
         ImmutableArray<IPAddress> servers = ChosenAddresses;
         if (!servers.IsEmpty && Chosen!.AreBeyondReach(servers, _table))
         {
-            return (await Chosen.AskFromHostAsync(servers, message, transport, stopping).ConfigureAwait(false), true);
+            return (await Chosen.AskFromHostAsync(servers, message, transport, stopping), true);
         }
 
         byte[]? own = servers.IsEmpty
             ? null
-            : await Chosen!.AskAsync(servers, message, transport, stopping).ConfigureAwait(false);
+            : await Chosen!.AskAsync(servers, message, transport, stopping);
         if (IsAnswer(own) && DnsLookup.Read(own)?.Addresses.Any(one => EgressRule.IsPublic(one, [])) != true)
         {
             return (own, false);
         }
 
-        byte[]? confirmed = await upstreams!.AskAsync(message, transport, stopping).ConfigureAwait(false);
+        byte[]? confirmed = await upstreams!.AskAsync(message, transport, stopping);
         return IsAnswer(own) && DnsLookup.Read(confirmed) is null ? (own, false) : (confirmed, true);
     }
 }

@@ -114,11 +114,11 @@ internal sealed partial class SandboxResolver(
     {
         long since = Stopwatch.GetTimestamp();
         _ = DnsQuery.Read(message, out DnsQuery query);
-        NameAnswer answer = await FindStartedAsync(query.Question).ConfigureAwait(false);
+        NameAnswer answer = await FindStartedAsync(query.Question);
         if (IsForOthers(answer))
         {
             byte[] other =
-                await AskElsewhereAsync(message, query.Question, transport, since, isDiagnosis).ConfigureAwait(false);
+                await AskElsewhereAsync(message, query.Question, transport, since, isDiagnosis);
             // NXDOMAIN for an alias would tell a caching client that the alias has no addresses either.
             if (!answer.MayBePublic || !IsNoSuchName(other))
             {
@@ -150,8 +150,8 @@ internal sealed partial class SandboxResolver(
         using RateLimitLease? slot = isStarting ? _waits.AttemptAcquire() : null;
         if (slot is { IsAcquired: true })
         {
-            await WaitForReportAsync(table => table.IsUndecided(question.Name)).ConfigureAwait(false);
-            await WaitWhileAsync(table => table.Find(question).IsEarly, Task.Delay(settings.StartWait, stopping)).ConfigureAwait(false);
+            await WaitForReportAsync(table => table.IsUndecided(question.Name));
+            await WaitWhileAsync(table => table.Find(question).IsEarly, Task.Delay(settings.StartWait, stopping));
         }
 
         return _table.Find(question);
@@ -164,7 +164,7 @@ internal sealed partial class SandboxResolver(
     {
         for (Task next = _published.Task; condition(_table) && !timeout.IsCompleted; next = _published.Task)
         {
-            await Task.WhenAny(next, timeout).ConfigureAwait(false);
+            await Task.WhenAny(next, timeout);
         }
     }
 
@@ -181,9 +181,9 @@ internal sealed partial class SandboxResolver(
 
         try
         {
-            SandboxReach reach = await ReachabilityAsync().ConfigureAwait(false);
+            SandboxReach reach = await ReachabilityAsync();
             string name = $"{question.Name}";
-            LookupPath path = await ChoosePathAsync(name, reach, isDiagnosis).ConfigureAwait(false);
+            LookupPath path = await ChoosePathAsync(name, reach, isDiagnosis);
             if (path == LookupPath.Refused)
             {
                 // After any other error, resolver libraries retry, and some skip the rest of their search list.
@@ -194,10 +194,10 @@ internal sealed partial class SandboxResolver(
             (byte[]? reply, bool opens) = path switch
             {
                 LookupPath.Usual =>
-                    (await AskOthersAsync(message, name, transport, reach).ConfigureAwait(false), false),
-                LookupPath.Engine => (await AskForNeighbourAsync(message, question).ConfigureAwait(false), false),
-                LookupPath.Exit => (await AskThroughExitAsync(message, transport).ConfigureAwait(false), false),
-                LookupPath.Listed => await AskForListedAsync(message, transport).ConfigureAwait(false),
+                    (await AskOthersAsync(message, name, transport, reach), false),
+                LookupPath.Engine => (await AskForNeighbourAsync(message, question), false),
+                LookupPath.Exit => (await AskThroughExitAsync(message, transport), false),
+                LookupPath.Listed => await AskForListedAsync(message, transport),
                 _ => (null, false),
             };
             // Without egress other names do not exist, unless a server that the container can reach should have answered.
@@ -213,8 +213,7 @@ internal sealed partial class SandboxResolver(
                 if (!isDiagnosis && FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
                 {
                     await observer.ReportAsync(lookup, opens)
-                        .WaitAsync(settings.ForwardTimeout, stopping)
-                        .ConfigureAwait(false);
+                        .WaitAsync(settings.ForwardTimeout, stopping);
                 }
 
                 counters.Forwarded(since);
@@ -240,7 +239,7 @@ internal sealed partial class SandboxResolver(
             return SandboxReach.Outside;
         }
 
-        (string v4, string v6) = await readRoutes().ConfigureAwait(false);
+        (string v4, string v6) = await readRoutes();
         return SandboxRoutes.Evaluate(v4, v6, table);
     }
 
@@ -256,7 +255,7 @@ internal sealed partial class SandboxResolver(
         deadline.CancelAfter(settings.EngineNameTimeout);
         try
         {
-            byte[]? reply = await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false);
+            byte[]? reply = await engine.AskAsync(message, transport, deadline.Token);
             return IsAnswer(reply) ? reply : null;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
@@ -282,10 +281,10 @@ internal sealed partial class SandboxResolver(
         {
             reply = reach switch
             {
-                SandboxReach.Others => await AskEngineAsync(message, transport).ConfigureAwait(false),
+                SandboxReach.Others => await AskEngineAsync(message, transport),
                 SandboxReach.Outside when IsEngineOutdated() =>
-                    MayBeLocal(name) ? await AskEngineAsync(message, transport).ConfigureAwait(false) : null,
-                SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token).ConfigureAwait(false),
+                    MayBeLocal(name) ? await AskEngineAsync(message, transport) : null,
+                SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token),
                 _ => null,
             };
 
@@ -295,10 +294,10 @@ internal sealed partial class SandboxResolver(
             }
 
             bool wasSlow = Stopwatch.GetElapsedTime(since) > settings.EngineNameTimeout;
-            await WaitForReportAsync(table => table.Container.IsPending).ConfigureAwait(false);
+            await WaitForReportAsync(table => table.Container.IsPending);
             if (ChosenAddresses is { IsEmpty: false } servers)
             {
-                byte[]? own = await Chosen!.AskAsync(servers, message, transport, deadline.Token).ConfigureAwait(false);
+                byte[]? own = await Chosen!.AskAsync(servers, message, transport, deadline.Token);
                 return IsAnswer(own) ? own : reply ?? own;
             }
 
@@ -307,7 +306,7 @@ internal sealed partial class SandboxResolver(
                 return null;
             }
 
-            byte[]? ofHost = await upstreams!.AskAsync(message, transport, deadline.Token).ConfigureAwait(false);
+            byte[]? ofHost = await upstreams!.AskAsync(message, transport, deadline.Token);
             if (wasSlow && IsAnswer(ofHost))
             {
                 _hasEngineTimedOut = true;

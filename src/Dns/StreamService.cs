@@ -21,13 +21,13 @@ internal sealed class StreamService(
         {
             try
             {
-                Socket client = await listener.AcceptAsync(stopping).ConfigureAwait(false);
+                Socket client = await listener.AcceptAsync(stopping);
                 ServeAsync(client).Observe("a DNS connection");
             }
             catch (SocketException exception) when (exception.SocketErrorCode != SocketError.OperationAborted)
             {
                 counters.Failed();
-                await Task.Delay(Pause, stopping).ConfigureAwait(false);
+                await Task.Delay(Pause, stopping);
             }
         }
     }
@@ -44,7 +44,7 @@ internal sealed class StreamService(
 
         try
         {
-            while (await ReadAsync(stream).ConfigureAwait(false) is { } message)
+            while (await ReadAsync(stream) is { } message)
             {
                 QueryOutcome outcome = Answer(message, out byte[] reply);
                 if (outcome == QueryOutcome.Silence)
@@ -54,8 +54,8 @@ internal sealed class StreamService(
 
                 ReadOnlyMemory<byte> answer = outcome == QueryOutcome.Reply
                     ? reply
-                    : await resolver.ForwardAsync(message, DnsTransport.Stream).ConfigureAwait(false);
-                await DnsStream.WriteAsync(stream, answer, stopping).ConfigureAwait(false);
+                    : await resolver.ForwardAsync(message, DnsTransport.Stream);
+                await DnsStream.WriteAsync(stream, answer, stopping);
             }
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or ObjectDisposedException)
@@ -78,6 +78,6 @@ internal sealed class StreamService(
     {
         using CancellationTokenSource idle = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         idle.CancelAfter(settings.ConnectionIdle);
-        return await DnsStream.ReadAsync(stream, idle.Token).ConfigureAwait(false);
+        return await DnsStream.ReadAsync(stream, idle.Token);
     }
 }

@@ -38,7 +38,7 @@ public sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
         byte[]? failure = null;
         foreach (IPEndPoint server in servers.Take(ServersMax))
         {
-            byte[]? reply = await AskOneAsync(server, open, query, transport, cancellation).ConfigureAwait(false);
+            byte[]? reply = await AskOneAsync(server, open, query, transport, cancellation);
             if (reply is null)
             {
                 continue;
@@ -64,8 +64,8 @@ public sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
         {
             using Socket socket = open(server.AddressFamily, transport == DnsTransport.Datagram ? SocketType.Dgram : SocketType.Stream);
             return transport == DnsTransport.Datagram
-                ? await ExchangeDatagramsAsync(socket, server, query, timeout.Token).ConfigureAwait(false)
-                : await DnsStream.ExchangeAsync(socket, server, query, timeout.Token).ConfigureAwait(false);
+                ? await ExchangeDatagramsAsync(socket, server, query, timeout.Token)
+                : await DnsStream.ExchangeAsync(socket, server, query, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -82,12 +82,12 @@ public sealed class UpstreamForwarder(NameServerSettings settings) : IForwarder
     {
         byte[] message = [.. query];
         DnsHeader.WriteId(message, (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1));
-        await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
-        await socket.SendAsync(message, SocketFlags.None, cancellation).ConfigureAwait(false);
+        await socket.ConnectAsync(server, cancellation);
+        await socket.SendAsync(message, SocketFlags.None, cancellation);
         byte[] buffer = new byte[ReplyBytesMax];
         while (true)
         {
-            int length = await socket.ReceiveAsync(buffer, SocketFlags.None, cancellation).ConfigureAwait(false);
+            int length = await socket.ReceiveAsync(buffer, SocketFlags.None, cancellation);
             if (!DnsReply.Matches(message, buffer.AsSpan(0, length), out _))
             {
                 continue;

@@ -12,5 +12,5 @@ if (UsageErrors.Report(asked, Console.Error))
 }
 
 return ResetCommand.IsAsked(asked) || ImportCommand.MovesOverlay(asked)
-    ? await DetachedProcess.RunAsync(asked, args).ConfigureAwait(false)
-    : await asked.InvokeAsync(NodeCommand.Invocation(asked)).ConfigureAwait(false);
+    ? await DetachedProcess.RunAsync(asked, args)
+    : await asked.InvokeAsync(NodeCommand.Invocation(asked));

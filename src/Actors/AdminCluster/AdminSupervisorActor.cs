@@ -152,8 +152,8 @@ public sealed class AdminSupervisorActor : CoalescingActor, IWithTimers
 
     private async Task<ActorSystem> MakeAsync(Task former)
     {
-        await former.ConfigureAwait(false);
-        return await _make().ConfigureAwait(false);
+        await former;
+        return await _make();
     }
 
     private void Begin(AdminMade made)
@@ -214,12 +214,12 @@ public sealed class AdminSupervisorActor : CoalescingActor, IWithTimers
         _making = null;
         if (making is not null)
         {
-            ActorSystem made = await making.ConfigureAwait(false);
-            await made.Terminate().ConfigureAwait(false);
+            ActorSystem made = await making;
+            await made.Terminate();
         }
         else if (life is not null)
         {
-            await life.EndAsync().ConfigureAwait(false);
+            await life.EndAsync();
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class AdminSystemRun
             _cluster.Down(_cluster.SelfAddress);
             try
             {
-                await System.WhenTerminated.WaitAsync(DownTimeout).ConfigureAwait(false);
+                await System.WhenTerminated.WaitAsync(DownTimeout);
             }
             catch (TimeoutException)
             {
@@ -74,7 +74,7 @@ internal sealed class AdminSystemRun
             }
         }
 
-        await System.Terminate().WaitAsync(EndTimeout).ConfigureAwait(false);
+        await System.Terminate().WaitAsync(EndTimeout);
     }
 
     /// <summary>Akka creates a member's failure detector only on its first heartbeat, and may drop it when the member list changes.</summary>

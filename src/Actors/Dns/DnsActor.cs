@@ -105,7 +105,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         try
         {
-            await (await starting.ConfigureAwait(false)).SuspendAsync().ConfigureAwait(false);
+            await (await starting).SuspendAsync();
         }
         catch (Exception failure) when (!starting.IsCompletedSuccessfully)
         {

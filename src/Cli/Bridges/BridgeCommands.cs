@@ -22,7 +22,7 @@ public static class BridgeCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             Answer answer = await daemon.PostAsync(
-                "/meshnet/bridges", new BridgeRequest(parsed.GetValue(name)!), RequestJson.Default.BridgeRequest, cancellation).ConfigureAwait(false);
+                "/meshnet/bridges", new BridgeRequest(parsed.GetValue(name)!), RequestJson.Default.BridgeRequest, cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;
@@ -35,7 +35,7 @@ public static class BridgeCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"/meshnet/bridges/{Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.DeleteAsync($"/meshnet/bridges/{Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;
@@ -47,7 +47,7 @@ public static class BridgeCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            BridgeRow[] rows = await daemon.GetAsync("/meshnet/bridges", ModelJson.Default.BridgeRowArray, cancellation).ConfigureAwait(false);
+            BridgeRow[] rows = await daemon.GetAsync("/meshnet/bridges", ModelJson.Default.BridgeRowArray, cancellation);
             context.Show(parsed, rows, ModelJson.Default.BridgeRowArray, output => Table.Print(
                 output,
                 ["BRIDGE", "HOST", "SUBNET", "FROM THIS HOST"],

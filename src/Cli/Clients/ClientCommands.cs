@@ -64,7 +64,7 @@ public static class ClientCommands
                 request,
                 RequestJson.Default.ClientRequest,
                 ModelJson.Default.ClientConfiguration,
-                cancellation).ConfigureAwait(false);
+                cancellation);
             if (parsed.GetValue(noDns))
             {
                 added = added with { Dns = [], SearchDomains = [] };
@@ -110,8 +110,7 @@ public static class ClientCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             ClientRow[] clients = await daemon
-                .GetAsync(ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, cancellation)
-                .ConfigureAwait(false);
+                .GetAsync(ClientPaths.MeshWide, ModelJson.Default.ClientRowArray, cancellation);
             context.Show(parsed, clients, ModelJson.Default.ClientRowArray, output =>
                 Table.Print(output, ["NAME", "HOST", "NETWORKS", "ADDRESSES", "HANDSHAKE", "RECEIVED", "SENT", "EXPIRES"], clients.Select(Cells)));
         }));
@@ -132,8 +131,7 @@ public static class ClientCommands
 
             using DaemonClient daemon = context.Connect(parsed);
             Answer answer = await daemon
-                .DeleteAsync($"{ClientPaths.Local}/{Uri.EscapeDataString(client)}", cancellation)
-                .ConfigureAwait(false);
+                .DeleteAsync($"{ClientPaths.Local}/{Uri.EscapeDataString(client)}", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

@@ -29,7 +29,7 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
         {
             try
             {
-                await ReadToEndAsync(take, cancellation).ConfigureAwait(false);
+                await ReadToEndAsync(take, cancellation);
                 lastWarning = "";
             }
             catch (CliException failure) when (_connected is not null)
@@ -38,13 +38,13 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
                 {
                     await error.WriteLineAsync(
                         $"meshnet: events will resume when the daemon is reachable again: {failure.Message}",
-                        cancellation).ConfigureAwait(false);
+                        cancellation);
                 }
 
                 lastWarning = failure.Message;
             }
 
-            await Task.Delay(RetryInterval, cancellation).ConfigureAwait(false);
+            await Task.Delay(RetryInterval, cancellation);
         }
     }
 
@@ -57,16 +57,16 @@ internal sealed class EventReader(DaemonClient daemon, bool all, string? since, 
             request.Headers.Add(EventRequests.LastEventId, _lastId);
         }
 
-        using Stream stream = await daemon.OpenAsync(request, cancellation).ConfigureAwait(false);
+        using Stream stream = await daemon.OpenAsync(request, cancellation);
         _connected ??= Stopwatch.GetTimestamp();
         SseParser<EventRow> parser = SseParser.Create(stream, (_, data) => JsonSerializer.Deserialize(data, EventJson.Lines.EventRow)!);
         try
         {
-            await foreach (SseItem<EventRow> item in parser.EnumerateAsync(cancellation).ConfigureAwait(false))
+            await foreach (SseItem<EventRow> item in parser.EnumerateAsync(cancellation))
             {
                 if (IsNew(item.Data))
                 {
-                    await take(item.Data).ConfigureAwait(false);
+                    await take(item.Data);
                 }
             }
         }

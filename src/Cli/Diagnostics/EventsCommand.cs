@@ -21,7 +21,7 @@ public static class EventsCommand
             Func<EventRow, string?> show = parsed.GetValue(context.Json) ? EventJson.Line : parsed.GetValue(all) ? ShowAll(new SharedEvents()) : Show;
             try
             {
-                await reader.ReadAsync(row => show(row) is { } line ? output.WriteLineAsync(line) : Task.CompletedTask, cancellation).ConfigureAwait(false);
+                await reader.ReadAsync(row => show(row) is { } line ? output.WriteLineAsync(line) : Task.CompletedTask, cancellation);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {

@@ -27,13 +27,13 @@ public static class LogLevelCommand
                         body,
                         ModelJson.Default.Answer,
                         (output, host, answer) => output.WriteLine($"{host}: {answer.Message}"),
-                        cancellation).ConfigureAwait(false),
+                        cancellation),
                     _ => true);
                 return;
             }
 
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync("/meshnet/log-level", request, RequestJson.Default.LogLevelRequest, cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync("/meshnet/log-level", request, RequestJson.Default.LogLevelRequest, cancellation);
             context.Show(parsed, answer, ModelJson.Default.Answer, output => output.WriteLine(answer.Message));
         }));
         return command;

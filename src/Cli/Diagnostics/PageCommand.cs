@@ -19,7 +19,7 @@ public static class PageCommand
         {
             using DaemonClient daemon = context.Connect(parsed);
             string route = parsed.GetValue(renew) ? "/meshnet/page-link/renew" : "/meshnet/page-link";
-            Answer link = await daemon.PostAsync(route, cancellation).ConfigureAwait(false);
+            Answer link = await daemon.PostAsync(route, cancellation);
             context.Show(parsed, link, ModelJson.Default.Answer, output =>
                 TerminalWriter.Unwrapped(output).WriteLine(link.Message));
         }));

@@ -29,12 +29,12 @@ public static class StatusCommand
                 Task shown = isForPerson
                     ? SummarizeAllAsync(context, hosts, parsed, lines, cancellation)
                     : StreamAllAsync(context, hosts, parsed, lines, cancellation);
-                await shown.ConfigureAwait(false);
+                await shown;
                 return;
             }
 
             using DaemonClient daemon = context.Connect(parsed);
-            StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+            StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
             context.Show(parsed, status, ModelJson.Default.StatusReport, _ => Print(output, lines, status, isForPerson));
             if (parsed.GetValue(check) && !status.Problems.IsEmpty)
             {
@@ -50,7 +50,7 @@ public static class StatusCommand
     {
         TextWriter output = parsed.InvocationConfiguration.Output;
         ImmutableArray<HostReply<StatusReport>> replies =
-            [.. await hosts.AskAsync(context, parsed, "status", null, ModelJson.Default.StatusReport, cancellation).ToListAsync(cancellation).ConfigureAwait(false)];
+            [.. await hosts.AskAsync(context, parsed, "status", null, ModelJson.Default.StatusReport, cancellation).ToListAsync(cancellation)];
         PrintProblems(output, lines, replies);
         foreach (HostReply<StatusReport> reply in replies.OrderBy(reply => reply.Answer is not null).ThenBy(reply => reply.Host, StringComparer.Ordinal))
         {
@@ -73,7 +73,7 @@ public static class StatusCommand
         CliContext context, AllHosts hosts, ParseResult parsed, StatusLines lines, CancellationToken cancellation)
     {
         ImmutableArray<HostReply<StatusReport>> replies = await hosts.ShowAsync(
-            context, parsed, "status", null, ModelJson.Default.StatusReport, PrintLine, cancellation).ConfigureAwait(false);
+            context, parsed, "status", null, ModelJson.Default.StatusReport, PrintLine, cancellation);
         if (!parsed.GetValue(context.Json))
         {
             PrintProblems(parsed.InvocationConfiguration.Output, lines, replies);

@@ -15,7 +15,7 @@ public static class WebhookCommand
         test.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync(Path, cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync(Path, cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return new("webhook", "Test the webhook to which problems are posted") { test };

@@ -31,8 +31,7 @@ public static class EdgeCommands
             using DaemonClient daemon = context.Connect(parsed);
             EdgeRequest request = new(parsed.GetValue(name)!, parsed.GetValue(address)!);
             EdgeFile file = await daemon
-                .PostAsync(Route, request, RequestJson.Default.EdgeRequest, ModelJson.Default.EdgeFile, cancellation)
-                .ConfigureAwait(false);
+                .PostAsync(Route, request, RequestJson.Default.EdgeRequest, ModelJson.Default.EdgeFile, cancellation);
             Print(context, parsed, file, $"""
                 Added edge {file.Name}. Its file has the server's private key, and is printed only once.
                 On {file.Address}, install wireguard-tools and nftables, copy the file there, and run:
@@ -64,7 +63,7 @@ public static class EdgeCommands
                 new EdgeRenewal(parsed.GetValue(name)!),
                 RequestJson.Default.EdgeRenewal,
                 ModelJson.Default.EdgeFile,
-                cancellation).ConfigureAwait(false);
+                cancellation);
             Print(context, parsed, file, $"""
                 The old file works until you replace it. Copy the new one to {file.Address}, and run there:
                   sudo install -m 600 {file.Name}.conf /etc/wireguard/
@@ -97,7 +96,7 @@ public static class EdgeCommands
             }
 
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"{Route}/{edge}", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.DeleteAsync($"{Route}/{edge}", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

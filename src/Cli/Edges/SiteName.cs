@@ -26,14 +26,14 @@ public static class SiteName
         string protocol = !isUrl && site.AbsolutePath == "/udp" ? "/udp" : "";
         string plain = isUrl && site.Port > 0 ? $"{site.Host}:{site.Port}" : text;
         EdgeRow[] edges =
-            await daemon.GetAsync("/meshnet/edges", ModelJson.Default.EdgeRowArray, cancellation).ConfigureAwait(false);
+            await daemon.GetAsync("/meshnet/edges", ModelJson.Default.EdgeRowArray, cancellation);
         if (edges.Length == 0 || edges.Any(one => one.Name == site.Host)
-            || await IsHostAsync(daemon, site.Host, cancellation).ConfigureAwait(false))
+            || await IsHostAsync(daemon, site.Host, cancellation))
         {
             return plain;
         }
 
-        string[] addresses = await ResolveAsync(site.IdnHost, cancellation).ConfigureAwait(false);
+        string[] addresses = await ResolveAsync(site.IdnHost, cancellation);
         if (edges.FirstOrDefault(one => addresses.Contains(one.ResolvedAddress ?? one.Address.Split(':')[0]))
             is { } edge)
         {
@@ -66,7 +66,7 @@ public static class SiteName
     private static async Task<bool> IsHostAsync(DaemonClient daemon, string name, CancellationToken cancellation)
     {
         NodeRow[] hosts =
-            await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
+            await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation);
         return hosts.Any(host => host.IsMember() && host.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
     }
 
@@ -75,7 +75,7 @@ public static class SiteName
         try
         {
             IPAddress[] found =
-                await Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork, cancellation).ConfigureAwait(false);
+                await Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork, cancellation);
             return [.. found.Select(address => $"{address}")];
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)

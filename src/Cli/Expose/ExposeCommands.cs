@@ -19,7 +19,7 @@ public static class ExposeCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             ExposeRequest request = new(parsed.GetValue(name)!, parsed.GetValue(address) ?? "", parsed.GetValue(allow));
-            ExposeResult result = await daemon.PostAsync(Route, request, RequestJson.Default.ExposeRequest, ModelJson.Default.ExposeResult, cancellation).ConfigureAwait(false);
+            ExposeResult result = await daemon.PostAsync(Route, request, RequestJson.Default.ExposeRequest, ModelJson.Default.ExposeResult, cancellation);
             context.Show(parsed, result, ModelJson.Default.ExposeResult, output =>
             {
                 ExposureRow own = result.Exposure;
@@ -44,7 +44,7 @@ public static class ExposeCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"{Route}/{Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.DeleteAsync($"{Route}/{Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

@@ -16,7 +16,7 @@ public static class EncryptCommand
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync("/meshnet/encrypt", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync("/meshnet/encrypt", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

@@ -12,9 +12,9 @@ internal static class LeaveObstacles
     public static async Task<string[]> FindAsync(DaemonClient daemon, CancellationToken cancellation) =>
     [
         .. Of(
-            await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false),
-            await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation).ConfigureAwait(false),
-            await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation).ConfigureAwait(false)),
+            await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation),
+            await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation),
+            await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation)),
     ];
 
     public static IEnumerable<string> Of(NodeRow[] nodes, EndpointRow[] endpoints, EpochRow epoch)

@@ -39,17 +39,17 @@ public static class MeshCommands
             bool isNew = true;
             try
             {
-                answer = await daemon.PostAsync("/meshnet/init", request, RequestJson.Default.InitRequest, cancellation).ConfigureAwait(false);
+                answer = await daemon.PostAsync("/meshnet/init", request, RequestJson.Default.InitRequest, cancellation);
             }
             catch (CliException) when (parsed.GetValue(ifNotExists))
             {
-                if (!await MeshJoinCommand.IsMemberAsync(daemon, cancellation).ConfigureAwait(false))
+                if (!await MeshJoinCommand.IsMemberAsync(daemon, cancellation))
                 {
                     throw;
                 }
 
                 isNew = false;
-                answer = await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation).ConfigureAwait(false);
+                answer = await daemon.GetAsync("/meshnet/token", ModelJson.Default.Answer, cancellation);
             }
 
             TextWriter output = parsed.InvocationConfiguration.Output;
@@ -104,7 +104,7 @@ public static class MeshCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             string path = parsed.GetValue(clone) ? "/meshnet/rejoin/clone" : "/meshnet/rejoin";
-            PrintWithNotes(parsed, await daemon.PostAsync(path, cancellation).ConfigureAwait(false));
+            PrintWithNotes(parsed, await daemon.PostAsync(path, cancellation));
         }));
         return command;
     }
@@ -117,12 +117,12 @@ public static class MeshCommands
             using DaemonClient daemon = context.Connect(parsed);
             try
             {
-                Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
+                Answer answer = await daemon.PostAsync("/meshnet/leave", cancellation);
                 PrintWithNotes(parsed, answer);
             }
             catch (CliException refusal) when (LeaveObstacles.Explain(refusal))
             {
-                string[] obstacles = await LeaveObstacles.FindAsync(daemon, cancellation).ConfigureAwait(false);
+                string[] obstacles = await LeaveObstacles.FindAsync(daemon, cancellation);
                 if (obstacles.Length < 2)
                 {
                     throw;

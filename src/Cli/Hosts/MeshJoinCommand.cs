@@ -38,10 +38,10 @@ internal static class MeshJoinCommand
             TimeSpan limit = isLimit ? DurationOption.Parse(wait.Name, value!) : parsed.GetResult(wait) is null ? TimeSpan.Zero : TimeSpan.MaxValue;
             string hosts = string.Join(' ', (parsed.GetValue(addresses) ?? []).Prepend(isLimit ? null : value).OfType<string>());
             using DaemonClient daemon = context.Connect(parsed);
-            bool needsToken = token.IsGiven(parsed) || !await IsMemberAsync(daemon, cancellation).ConfigureAwait(false);
-            string secret = needsToken ? await token.ReadAsync(parsed, Console.In, cancellation).ConfigureAwait(false) : "";
+            bool needsToken = token.IsGiven(parsed) || !await IsMemberAsync(daemon, cancellation);
+            string secret = needsToken ? await token.ReadAsync(parsed, Console.In, cancellation) : "";
             JoinCommand request = new(secret, hosts, parsed.GetValue(advertise)!, parsed.GetValue(replace)!, parsed.GetValue(external)!);
-            Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false);
+            Answer answer = await JoinAsync(daemon, request, limit, parsed.InvocationConfiguration.Error, cancellation);
             TextWriter output = parsed.InvocationConfiguration.Output;
             Array.ForEach(answer.Message.Split('\n'), output.WriteLine);
         }));
@@ -57,22 +57,21 @@ internal static class MeshJoinCommand
         {
             try
             {
-                return await daemon.PostAsync("/meshnet/join", request, RequestJson.Default.JoinCommand, cancellation).ConfigureAwait(false);
+                return await daemon.PostAsync("/meshnet/join", request, RequestJson.Default.JoinCommand, cancellation);
             }
             catch (CliException failure) when (failure.IsTransient && !wasMember && Stopwatch.GetElapsedTime(began) < limit)
             {
                 // A member gets one more try, which succeeds if it is in this mesh. Waiting cannot take it out of another.
-                wasMember = await IsMemberAsync(daemon, cancellation).ConfigureAwait(false);
+                wasMember = await IsMemberAsync(daemon, cancellation);
                 if (!wasMember)
                 {
                     if (failure.Message != told)
                     {
                         told = failure.Message;
-                        await error.WriteLineAsync($"meshnet: still trying: {told}", cancellation)
-                            .ConfigureAwait(false);
+                        await error.WriteLineAsync($"meshnet: still trying: {told}", cancellation);
                     }
 
-                    await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+                    await Task.Delay(s_pause, cancellation);
                 }
             }
         }
@@ -83,7 +82,7 @@ internal static class MeshJoinCommand
     {
         try
         {
-            return await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false)
+            return await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation)
                 is { NodeId.Length: > 0, State: not (HostState.Joining or HostState.Removed) };
         }
         catch (CliException failure) when (failure.IsTransient)

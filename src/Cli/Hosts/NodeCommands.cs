@@ -20,12 +20,12 @@ public static class NodeListCommand
         {
             TimeSpan limit = HostReplies.ReadTimeout(parsed.GetValue(timeout)!);
             using DaemonClient daemon = context.Connect(parsed);
-            NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation).ConfigureAwait(false);
-            EpochRow epoch = await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation).ConfigureAwait(false);
+            NodeRow[] nodes = await daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation);
+            EpochRow epoch = await daemon.GetAsync("/meshnet/epoch", ModelJson.Default.EpochRow, cancellation);
             TextWriter screen = parsed.InvocationConfiguration.Output;
             string exclusion = parsed.GetValue(context.Json)
                 ? ""
-                : await DescribeExclusionAsync(daemon, nodes, cancellation).ConfigureAwait(false);
+                : await DescribeExclusionAsync(daemon, nodes, cancellation);
             if (context.IsTerminal(screen) && !parsed.GetValue(all) && !parsed.GetValue(context.Json))
             {
                 NodeOverview.Print(screen, nodes);
@@ -37,7 +37,7 @@ public static class NodeListCommand
             string error = "";
             try
             {
-                nodes = await WithVitalsAsync(daemon, nodes, limit, cancellation).ConfigureAwait(false);
+                nodes = await WithVitalsAsync(daemon, nodes, limit, cancellation);
             }
             catch (CliException failure)
             {
@@ -60,7 +60,7 @@ public static class NodeListCommand
         }
 
         StatusReport status = await daemon
-            .GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+            .GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
         return status.State is HostState.Removed or HostState.ShutOut
             ? $"this host is {status.State}, so it cannot tell which hosts are running: see 'meshnet status'"
             : "";
@@ -78,7 +78,7 @@ public static class NodeListCommand
     {
         List<HostReply<VitalsRow>> replies = [];
         await foreach (HostReply<VitalsRow> reply in HostReplies.AskAsync(
-            daemon, "vitals", null, ModelJson.Default.VitalsRow, timeout, cancellation).ConfigureAwait(false))
+            daemon, "vitals", null, ModelJson.Default.VitalsRow, timeout, cancellation))
         {
             replies.Add(reply);
         }
@@ -161,7 +161,7 @@ public static class NodeRemoveCommand
         {
             using DaemonClient daemon = context.Connect(parsed);
             RemoveNodes request = new([.. parsed.GetValue(nodes)!], parsed.GetValue(assertOff), parsed.GetValue(force));
-            Answer answer = await daemon.PostAsync("/meshnet/nodes/remove", request, RequestJson.Default.RemoveNodes, cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync("/meshnet/nodes/remove", request, RequestJson.Default.RemoveNodes, cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

@@ -17,7 +17,7 @@ public static class KeyCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync(parsed.GetValue(tunnel) ? "/meshnet/tunnel/rotate" : "/meshnet/key/rotate", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync(parsed.GetValue(tunnel) ? "/meshnet/tunnel/rotate" : "/meshnet/key/rotate", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;
@@ -29,7 +29,7 @@ public static class KeyCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            KeyStatus status = await daemon.GetAsync("/meshnet/key", ModelJson.Default.KeyStatus, cancellation).ConfigureAwait(false);
+            KeyStatus status = await daemon.GetAsync("/meshnet/key", ModelJson.Default.KeyStatus, cancellation);
             context.Show(parsed, status, ModelJson.Default.KeyStatus, output => Print(output, status));
         }));
         return command;

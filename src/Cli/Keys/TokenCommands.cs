@@ -27,8 +27,7 @@ internal static class TokenCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.GetAsync(parsed.GetValue(legacy) ? "/meshnet/token/legacy" : "/meshnet/token", ModelJson.Default.Answer, cancellation)
-                .ConfigureAwait(false);
+            Answer answer = await daemon.GetAsync(parsed.GetValue(legacy) ? "/meshnet/token/legacy" : "/meshnet/token", ModelJson.Default.Answer, cancellation);
             JoinLine line = LineOf(answer);
             context.Show(parsed, line, ModelJson.Default.JoinLine, output =>
                 TerminalWriter.Unwrapped(output).WriteLine(line.Command));
@@ -43,7 +42,7 @@ internal static class TokenCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            parsed.InvocationConfiguration.Output.WriteLine((await daemon.PostAsync(path, cancellation).ConfigureAwait(false)).Message);
+            parsed.InvocationConfiguration.Output.WriteLine((await daemon.PostAsync(path, cancellation)).Message);
         }));
         return command;
     }
@@ -66,7 +65,7 @@ internal static class TokenCommands
         {
             InvitationRequest request = new((int)DurationOption.Parse(ttl.Name, parsed.GetValue(ttl)!).TotalSeconds, parsed.GetValue(uses));
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.PostAsync("/meshnet/invitations", request, RequestJson.Default.InvitationRequest, cancellation);
             JoinLine line = LineOf(answer);
             NewInvitation created = new(Invitation.Find(line.Token)!.Id, line.Token, line.Address, line.Command);
             context.Show(parsed, created, ModelJson.Default.NewInvitation, output =>
@@ -119,7 +118,7 @@ internal static class TokenCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            Answer answer = await daemon.DeleteAsync($"/meshnet/invitations/{Uri.EscapeDataString(IdOf(parsed.GetValue(id)!))}", cancellation).ConfigureAwait(false);
+            Answer answer = await daemon.DeleteAsync($"/meshnet/invitations/{Uri.EscapeDataString(IdOf(parsed.GetValue(id)!))}", cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(answer.Message);
         }));
         return command;

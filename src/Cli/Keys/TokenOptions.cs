@@ -62,15 +62,15 @@ public sealed class TokenOptions
                 throw new CliException("no token is given: paste the line that 'meshnet token' prints on a host of the mesh, or use --token-file FILE");
             case (StandardInput, null):
             case (null, StandardInput):
-                return await ReadInputAsync(input, error, cancellation).ConfigureAwait(false);
+                return await ReadInputAsync(input, error, cancellation);
             case (null, { } file):
-                return await Task.Run(() => ReadFile(file), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+                return await Task.Run(() => ReadFile(file), cancellation).WaitAsync(cancellation);
             case ({ } token, _):
                 string since = OwnCommandLine.Shows(token) ? "is visible in the process list until this command ends" : "was visible in the process list for a moment";
                 await error.WriteLineAsync(
                     $"meshnet: the token {since}, where every user of this host can read it: "
                     + "next time use '--token -' and give it on standard input, or --token-file FILE",
-                    cancellation).ConfigureAwait(false);
+                    cancellation);
                 return token;
         }
     }
@@ -92,7 +92,7 @@ public sealed class TokenOptions
         bool isTerminal = ReferenceEquals(input, Console.In) && !Console.IsInputRedirected;
         if (isTerminal)
         {
-            await error.WriteAsync("token: ", cancellation).ConfigureAwait(false);
+            await error.WriteAsync("token: ", cancellation);
         }
 
         // A wrapped token takes several lines. A terminal sends EOF only on Ctrl-D, so there an empty line ends one that is too short.
@@ -100,7 +100,7 @@ public sealed class TokenOptions
         char[] next = new char[1];
         while (text.Length < SecretText.CharactersMax)
         {
-            bool isEnd = await input.ReadAsync(next, cancellation).ConfigureAwait(false) == 0;
+            bool isEnd = await input.ReadAsync(next, cancellation) == 0;
             if (!isEnd && next[0] is '\n' or '\r')
             {
                 // Comments are stripped from the new line alone: for the whole text, thousands of empty lines would take a minute.
@@ -118,7 +118,7 @@ public sealed class TokenOptions
 
             if (isTerminal && next[0] == '\n')
             {
-                await error.WriteAsync("the rest of the token, or Enter: ", cancellation).ConfigureAwait(false);
+                await error.WriteAsync("the rest of the token, or Enter: ", cancellation);
             }
 
             text += next[0];

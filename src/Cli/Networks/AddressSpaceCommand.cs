@@ -15,7 +15,7 @@ public static class AddressSpaceCommand
         {
             using DaemonClient daemon = context.Connect(parsed);
             string path = $"/meshnet/address-space?network={Uri.EscapeDataString(parsed.GetValue(network)!)}";
-            BlockRow[] blocks = await daemon.GetAsync(path, ModelJson.Default.BlockRowArray, cancellation).ConfigureAwait(false);
+            BlockRow[] blocks = await daemon.GetAsync(path, ModelJson.Default.BlockRowArray, cancellation);
             context.Show(parsed, blocks, ModelJson.Default.BlockRowArray, output => Table.Print(
                 output,
                 ["BLOCK", "HOST", "ADDRESSES", "USED", "RELEASED", "VERSION", "RESERVED"],

@@ -13,7 +13,7 @@ public static class EndpointCommands
         list.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            EndpointRow[] endpoints = await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation).ConfigureAwait(false);
+            EndpointRow[] endpoints = await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, cancellation);
             context.Show(parsed, endpoints, ModelJson.Default.EndpointRowArray, output =>
             {
                 string[] header = ["NETWORK", "NAME", "ADDRESS", "MAC", "HOST", "CONTAINER", "HEALTH"];

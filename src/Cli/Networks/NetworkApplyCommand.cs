@@ -17,10 +17,10 @@ internal static class NetworkApplyCommand
             string path = parsed.GetValue(file)!;
 
             // On another thread, so that Ctrl-C ends the command while its input blocks.
-            NetworkSpec[] wanted = await Task.Run(() => Read(path), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+            NetworkSpec[] wanted = await Task.Run(() => Read(path), cancellation).WaitAsync(cancellation);
             using DaemonClient daemon = context.Connect(parsed);
             TextWriter output = parsed.InvocationConfiguration.Output;
-            await ApplyAsync(daemon, wanted, output, context.IsTerminal(output), cancellation).ConfigureAwait(false);
+            await ApplyAsync(daemon, wanted, output, context.IsTerminal(output), cancellation);
         }));
         return command;
     }
@@ -37,14 +37,14 @@ internal static class NetworkApplyCommand
         string id = "";
         try
         {
-            id = (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation).ConfigureAwait(false)).Message;
+            id = (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation)).Message;
         }
         catch (CliException refused)
         {
             failure = refused;
         }
 
-        return NetworkFile.Find(await ListAsync(daemon, cancellation).ConfigureAwait(false), request.Name) is { } network ? (network, network.Id == id) : throw failure;
+        return NetworkFile.Find(await ListAsync(daemon, cancellation), request.Name) is { } network ? (network, network.Id == id) : throw failure;
     }
 
     public static Task<NetworkRow[]> ListAsync(DaemonClient daemon, CancellationToken cancellation) =>
@@ -52,7 +52,7 @@ internal static class NetworkApplyCommand
 
     private static async Task ApplyAsync(DaemonClient daemon, NetworkSpec[] wanted, TextWriter output, bool isTerminal, CancellationToken cancellation)
     {
-        NetworkRow[] known = await ListAsync(daemon, cancellation).ConfigureAwait(false);
+        NetworkRow[] known = await ListAsync(daemon, cancellation);
         List<(string Name, string Reason)> wrong = [];
 
         // Given subnets first, or an automatic one could take their place.
@@ -60,7 +60,7 @@ internal static class NetworkApplyCommand
         {
             try
             {
-                (NetworkRow actual, bool isNew) = await EnsureAsync(daemon, NetworkFile.Request(network), known, cancellation).ConfigureAwait(false);
+                (NetworkRow actual, bool isNew) = await EnsureAsync(daemon, NetworkFile.Request(network), known, cancellation);
                 string differences = string.Join("; ", NetworkFile.Differences(network, actual));
                 if (differences.Length == 0)
                 {

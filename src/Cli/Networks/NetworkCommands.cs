@@ -24,7 +24,7 @@ public static class NetworkCommands
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
-            NetworkRow[] networks = await daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation).ConfigureAwait(false);
+            NetworkRow[] networks = await daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation);
             bool isBrief = context.IsTerminal(parsed.InvocationConfiguration.Output) && !parsed.GetValue(all);
             context.Show(parsed, networks, ModelJson.Default.NetworkRowArray, output => Table.Print(
                 output,
@@ -52,7 +52,7 @@ public static class NetworkCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             string path = $"/meshnet/networks/{Uri.EscapeDataString(parsed.GetValue(name)!)}";
-            NetworkInspection[] found = await daemon.GetAsync(path, ModelJson.Default.NetworkInspectionArray, cancellation).ConfigureAwait(false);
+            NetworkInspection[] found = await daemon.GetAsync(path, ModelJson.Default.NetworkInspectionArray, cancellation);
             TerminalWriter.Unfiltered(parsed.InvocationConfiguration.Output).WriteLine(JsonSerializer.Serialize(found, ModelJson.Default.NetworkInspectionArray));
         }));
         return command;
@@ -103,8 +103,8 @@ public static class NetworkCommands
                 FurtherSubnets = [.. given[false].Skip(1)],
             };
             parsed.InvocationConfiguration.Output.WriteLine(parsed.GetValue(ifNotExists)
-                ? await EnsureAsync(daemon, request, parsed.InvocationConfiguration.Error, cancellation).ConfigureAwait(false)
-                : (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation).ConfigureAwait(false)).Message);
+                ? await EnsureAsync(daemon, request, parsed.InvocationConfiguration.Error, cancellation)
+                : (await daemon.PostAsync("/meshnet/networks", request, RequestJson.Default.NetworkRequest, cancellation)).Message);
         }));
         return command;
     }
@@ -112,13 +112,13 @@ public static class NetworkCommands
     /// <returns>The network's id.</returns>
     private static async Task<string> EnsureAsync(DaemonClient daemon, NetworkRequest request, TextWriter error, CancellationToken cancellation)
     {
-        NetworkRow[] known = await NetworkApplyCommand.ListAsync(daemon, cancellation).ConfigureAwait(false);
-        (NetworkRow network, bool isNew) = await NetworkApplyCommand.EnsureAsync(daemon, request, known, cancellation).ConfigureAwait(false);
+        NetworkRow[] known = await NetworkApplyCommand.ListAsync(daemon, cancellation);
+        (NetworkRow network, bool isNew) = await NetworkApplyCommand.EnsureAsync(daemon, request, known, cancellation);
         if (!isNew && string.Join("; ", NetworkFile.Differences(NetworkFile.Spec(request), network)) is { Length: > 0 } differences)
         {
             await error.WriteLineAsync(
                 $"meshnet: network {network.Name} exists and was not changed, but differs: {differences}",
-                cancellation).ConfigureAwait(false);
+                cancellation);
         }
 
         return network.Id;
@@ -146,8 +146,7 @@ public static class NetworkCommands
         {
             using DaemonClient daemon = context.Connect(parsed);
             string path = $"/meshnet/networks/{Uri.EscapeDataString(parsed.GetValue(name)!)}";
-            RemovedNetwork removed = await daemon.DeleteAsync(path, ModelJson.Default.RemovedNetwork, cancellation)
-                .ConfigureAwait(false);
+            RemovedNetwork removed = await daemon.DeleteAsync(path, ModelJson.Default.RemovedNetwork, cancellation);
             parsed.InvocationConfiguration.Output.WriteLine(removed.Message);
             PrintLosses(parsed.InvocationConfiguration.Error, removed);
         }));

@@ -48,7 +48,7 @@ public static class PolicyCommands
             (string name, string? suffix) = Split(parsed.GetRequiredValue(to));
             string pair = $"{Uri.EscapeDataString(parsed.GetRequiredValue(from))}/{Uri.EscapeDataString(name)}";
             string path = $"/meshnet/policy/{pair}?port={Uri.EscapeDataString(suffix ?? parsed.GetValue(port)!)}";
-            PolicyAnswer answer = await daemon.GetAsync(path, ModelJson.Default.PolicyAnswer, cancellation).ConfigureAwait(false);
+            PolicyAnswer answer = await daemon.GetAsync(path, ModelJson.Default.PolicyAnswer, cancellation);
             string verdict = $"{answer.From} {(answer.Allowed ? "may" : "may not")} connect to {answer.To} on {answer.Port}: {answer.Reason}";
             context.Show(parsed, answer, ModelJson.Sentences.PolicyAnswer, output =>
             {

@@ -19,8 +19,7 @@ public static class SuggestCommand
         {
             using DaemonClient daemon = context.Connect(parsed);
             ConnectionReport report = await daemon
-                .GetAsync("/meshnet/survey/connections", ModelJson.Default.ConnectionReport, cancellation)
-                .ConfigureAwait(false);
+                .GetAsync("/meshnet/survey/connections", ModelJson.Default.ConnectionReport, cancellation);
             IEnumerable<ContainerAccess> containers = report.Containers;
             string scope = "";
             if (parsed.GetValue(project) is { } name)

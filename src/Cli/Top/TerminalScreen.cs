@@ -51,7 +51,7 @@ internal sealed class TerminalScreen : IDisposable
                 }
             }
 
-            await Task.Delay(KeyInterval, cancellation).ConfigureAwait(false);
+            await Task.Delay(KeyInterval, cancellation);
         }
 
         return false;

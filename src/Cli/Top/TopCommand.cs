@@ -16,17 +16,17 @@ public static class TopCommand
         {
             using DaemonClient daemon = context.Connect(parsed);
             TextWriter output = parsed.InvocationConfiguration.Output;
-            TopSample first = await TopSample.TakeAsync(daemon, cancellation).ConfigureAwait(false);
+            TopSample first = await TopSample.TakeAsync(daemon, cancellation);
             if (context.IsTerminal(output))
             {
-                await WatchAsync(daemon, first, new TerminalScreen(Console.Out), cancellation).ConfigureAwait(false);
+                await WatchAsync(daemon, first, new TerminalScreen(Console.Out), cancellation);
                 return;
             }
 
-            await Task.Delay(RefreshInterval, cancellation).ConfigureAwait(false);
-            foreach (string line in TopScreen.Lines(first, await TopSample.TakeAsync(daemon, cancellation).ConfigureAwait(false)))
+            await Task.Delay(RefreshInterval, cancellation);
+            foreach (string line in TopScreen.Lines(first, await TopSample.TakeAsync(daemon, cancellation)))
             {
-                await output.WriteLineAsync(line, cancellation).ConfigureAwait(false);
+                await output.WriteLineAsync(line, cancellation);
             }
         }));
         return command;
@@ -39,11 +39,11 @@ public static class TopCommand
             try
             {
                 screen.Show(TopScreen.Lines(before, before));
-                while (!await TerminalScreen.WaitForQuitAsync(RefreshInterval, cancellation).ConfigureAwait(false))
+                while (!await TerminalScreen.WaitForQuitAsync(RefreshInterval, cancellation))
                 {
                     try
                     {
-                        TopSample now = await TopSample.TakeAsync(daemon, cancellation).ConfigureAwait(false);
+                        TopSample now = await TopSample.TakeAsync(daemon, cancellation);
                         screen.Show(TopScreen.Lines(before, now));
                         before = now;
                     }

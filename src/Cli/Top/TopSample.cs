@@ -18,17 +18,17 @@ internal sealed record TopSample(
         Task<NodeRow[]> nodes = daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation);
         Task<NetworkRow[]> networks = daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation);
         Task<StatusReport> status = daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
-        await Task.WhenAll(nodes, networks, status).ConfigureAwait(false);
-        StatusReport own = await status.ConfigureAwait(false);
-        ImmutableSortedDictionary<string, StatusReport> reports = (await OthersAsync(daemon, cancellation).ConfigureAwait(false)).SetItem(own.NodeId, own);
-        return new(Stopwatch.GetTimestamp(), own, await nodes.ConfigureAwait(false), await networks.ConfigureAwait(false), reports);
+        await Task.WhenAll(nodes, networks, status);
+        StatusReport own = await status;
+        ImmutableSortedDictionary<string, StatusReport> reports = (await OthersAsync(daemon, cancellation)).SetItem(own.NodeId, own);
+        return new(Stopwatch.GetTimestamp(), own, await nodes, await networks, reports);
     }
 
     private static async Task<ImmutableSortedDictionary<string, StatusReport>> OthersAsync(DaemonClient daemon, CancellationToken cancellation)
     {
         ImmutableSortedDictionary<string, StatusReport> reports = ImmutableSortedDictionary.Create<string, StatusReport>(StringComparer.Ordinal);
         await foreach (HostReply<StatusReport> reply in HostReplies
-            .AskAsync(daemon, "status", null, ModelJson.Default.StatusReport, Timeout, cancellation).ConfigureAwait(false))
+            .AskAsync(daemon, "status", null, ModelJson.Default.StatusReport, Timeout, cancellation))
         {
             reports = reply.Answer is { } report ? reports.SetItem(reply.Line.Node, report) : reports;
         }

@@ -40,9 +40,9 @@ public sealed class DaemonClient : IDisposable
     public Task<Stream> OpenAsync(HttpRequestMessage request, CancellationToken cancellation) => ExplainedAsync(
         async () =>
         {
-            HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
-            await RequireSuccessAsync(response, cancellation).ConfigureAwait(false);
-            return await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+            HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+            await RequireSuccessAsync(response, cancellation);
+            return await response.Content.ReadAsStreamAsync(cancellation);
         },
         cancellation);
 
@@ -53,9 +53,9 @@ public sealed class DaemonClient : IDisposable
         {
             using (request)
             {
-                using HttpResponseMessage response = await _http.SendAsync(request, cancellation).ConfigureAwait(false);
-                await RequireSuccessAsync(response, cancellation).ConfigureAwait(false);
-                return await response.Content.ReadFromJsonAsync(type, cancellation).ConfigureAwait(false)
+                using HttpResponseMessage response = await _http.SendAsync(request, cancellation);
+                await RequireSuccessAsync(response, cancellation);
+                return await response.Content.ReadFromJsonAsync(type, cancellation)
                     ?? throw new CliException("the daemon's answer was empty: see its log");
             }
         },
@@ -65,7 +65,7 @@ public sealed class DaemonClient : IDisposable
     {
         try
         {
-            return await ask().ConfigureAwait(false);
+            return await ask();
         }
         catch (HttpRequestException error)
         {
@@ -103,7 +103,7 @@ public sealed class DaemonClient : IDisposable
     {
         if (!response.IsSuccessStatusCode)
         {
-            Failure failure = await FailureAsync(response, cancellation).ConfigureAwait(false);
+            Failure failure = await FailureAsync(response, cancellation);
             throw new CliException(failure.Error)
             {
                 Reason = failure.Reason,
@@ -114,7 +114,7 @@ public sealed class DaemonClient : IDisposable
 
     private static async Task<Failure> FailureAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
-        string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
+        string body = await response.Content.ReadAsStringAsync(cancellation);
         return body.Length == 0
             ? new($"the daemon answered {(int)response.StatusCode} without a reason: see its log")
             : JsonSerializer.Deserialize(body, ModelJson.Default.Failure) is { Error: not null } failure ? failure : new(body);

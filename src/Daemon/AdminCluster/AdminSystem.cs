@@ -71,7 +71,7 @@ public sealed class AdminSystem : IAsyncDisposable
     {
         try
         {
-            return await _supervisor.Ask<AdminStatus>(new GetAdminStatus(), timeout, cancellation).ConfigureAwait(false);
+            return await _supervisor.Ask<AdminStatus>(new GetAdminStatus(), timeout, cancellation);
         }
         catch (AskTimeoutException)
         {
@@ -88,8 +88,8 @@ public sealed class AdminSystem : IAsyncDisposable
     public async Task<HostAnswer> AskAsync(NodeId host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
-        IActorRef there = await FindAsync(host, timeout, cancellation).ConfigureAwait(false);
-        return await there.Ask<HostAnswer>(question, Left(timeout, began), cancellation).ConfigureAwait(false);
+        IActorRef there = await FindAsync(host, timeout, cancellation);
+        return await there.Ask<HostAnswer>(question, Left(timeout, began), cancellation);
     }
 
     /// <summary>Never zero or less, which Akka takes for no timeout at all.</summary>
@@ -102,19 +102,19 @@ public sealed class AdminSystem : IAsyncDisposable
         for (int attempt = 1, resets = 0; ; attempt++)
         {
             // This host's own admin system may have restarted since the last attempt.
-            ActorSystem system = await _supervisor.Ask<ActorSystem>(new GetAdminSystem(), Left(timeout, began), cancellation).ConfigureAwait(false);
+            ActorSystem system = await _supervisor.Ask<ActorSystem>(new GetAdminSystem(), Left(timeout, began), cancellation);
             ActorSelection there = system.ActorSelection(new RootActorPath(AdminAddress.Of(host)) / "user" / HostActor.Name);
             TimeSpan wait = new BackOff(FirstTry, timeout).After(attempt);
             TimeSpan left = Left(timeout, began);
             Task next = Task.Delay(wait, cancellation);
             try
             {
-                return await there.ResolveOne(left < wait ? left : wait, cancellation).ConfigureAwait(false);
+                return await there.ResolveOne(left < wait ? left : wait, cancellation);
             }
             catch (ActorNotFoundException) when (left > wait)
             {
                 // The lookup can fail at once if the actor does not exist yet, so wait before retrying.
-                await next.ConfigureAwait(false);
+                await next;
                 if (attempt == 1 && resets == 0)
                 {
                     // Only a link from before this request: a newer one may just be on a slow path.
@@ -134,12 +134,12 @@ public sealed class AdminSystem : IAsyncDisposable
     {
         try
         {
-            await _supervisor.Ask<Done>(new EndAdmin(), SupervisorTimeout).ConfigureAwait(false);
+            await _supervisor.Ask<Done>(new EndAdmin(), SupervisorTimeout);
         }
         finally
         {
-            await _supervisor.GracefulStop(EndTimeout).ConfigureAwait(false);
-            await _receiver.GracefulStop(EndTimeout).ConfigureAwait(false);
+            await _supervisor.GracefulStop(EndTimeout);
+            await _receiver.GracefulStop(EndTimeout);
             _api.Dispose();
         }
     }

@@ -36,7 +36,7 @@ internal sealed class HostApi : IHostApi, IDisposable
         try
         {
             return Interlocked.Increment(ref _answering) <= AnsweringMax
-                ? await ForwardAsync(question, address, cancellation).ConfigureAwait(false)
+                ? await ForwardAsync(question, address, cancellation)
                 : Refuse(HttpStatusCode.ServiceUnavailable, $"this host is busy with {AnsweringMax} other requests: try again in a moment");
         }
         catch (HttpRequestException error)
@@ -68,8 +68,8 @@ internal sealed class HostApi : IHostApi, IDisposable
             request.Content = new ReadOnlyMemoryContent(question.Body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         }
 
-        using HttpResponseMessage response = await _http.SendAsync(request, cancellation).ConfigureAwait(false);
-        return new HostAnswer((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false));
+        using HttpResponseMessage response = await _http.SendAsync(request, cancellation);
+        return new HostAnswer((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation));
     }
 
     private static HostAnswer Refuse(HttpStatusCode status, string sentence) =>

@@ -39,22 +39,22 @@ public static class ClusterCommands
     /// <summary>Unlike Akka, which lets any reachable node join, a mesh requires its token.</summary>
     private static async Task JoinAsync(HttpContext context, IMeshControl control)
     {
-        string address = await FieldAsync(context, "address").ConfigureAwait(false);
-        string token = await FieldAsync(context, "token").ConfigureAwait(false);
+        string address = await FieldAsync(context, "address");
+        string token = await FieldAsync(context, "token");
         if (address.Length == 0 || token.Length == 0)
         {
             throw ControlException.BadRequest(
                 "joining takes the form fields 'address', of any member, and 'token', which is in the line that 'meshnet token' prints there");
         }
 
-        await control.JoinAsync(new JoinCommand(token, address[(address.LastIndexOf('@') + 1)..]), context.RequestAborted).ConfigureAwait(false);
-        await AnswerAsync(context, $"Joining {address}").ConfigureAwait(false);
+        await control.JoinAsync(new JoinCommand(token, address[(address.LastIndexOf('@') + 1)..]), context.RequestAborted);
+        await AnswerAsync(context, $"Joining {address}");
     }
 
     /// <summary>Akka's full-shutdown preparation stops rebalancing between nodes. A mesh never rebalances.</summary>
     private static async Task PrepareAsync(HttpContext context)
     {
-        string operation = await FieldAsync(context, "operation").ConfigureAwait(false);
+        string operation = await FieldAsync(context, "operation");
         throw ControlException.BadRequest(operation.Equals("prepare-for-full-shutdown", StringComparison.OrdinalIgnoreCase)
             ? "Operation not supported: a mesh needs no preparation. Stop its hosts in any order: each keeps its addresses and networks, and resumes with them"
             : "Operation not supported");
@@ -62,16 +62,16 @@ public static class ClusterCommands
 
     private static async Task CommandAsync(HttpContext context, IMeshControl control, Func<Task<string>> readOperation)
     {
-        string operation = await readOperation().ConfigureAwait(false);
-        MembershipView view = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
+        string operation = await readOperation();
+        MembershipView view = await control.MembersAsync(context.RequestAborted);
         Member member = ClusterRoutes.Meant(context, view);
-        await ExecuteAsync(control, view, member, operation, context.RequestAborted).ConfigureAwait(false);
-        await AnswerAsync(context, $"{(operation == Down ? "Downing" : "Leaving")} {ClusterView.Address(member)}").ConfigureAwait(false);
+        await ExecuteAsync(control, view, member, operation, context.RequestAborted);
+        await AnswerAsync(context, $"{(operation == Down ? "Downing" : "Leaving")} {ClusterView.Address(member)}");
     }
 
     private static async Task<string> OperationAsync(HttpContext context)
     {
-        string operation = await FieldAsync(context, "operation").ConfigureAwait(false);
+        string operation = await FieldAsync(context, "operation");
         return new[] { Down, Leave }.FirstOrDefault(known => known.Equals(operation, StringComparison.OrdinalIgnoreCase))
             ?? throw ControlException.BadRequest("Operation not supported");
     }
@@ -86,7 +86,7 @@ public static class ClusterCommands
 
         try
         {
-            return (await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false))[name].ToString();
+            return (await context.Request.ReadFormAsync(context.RequestAborted))[name].ToString();
         }
         catch (Exception error) when (error is InvalidDataException or (IOException and not BadHttpRequestException))
         {

@@ -49,20 +49,20 @@ public static class ClusterRoutes
 
     private static async Task MembersAsync(HttpContext context, IMeshControl control)
     {
-        MembershipView view = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
-        await WriteAsync(context, ClusterView.Members(view), ClusterJson.Default.ClusterMembers).ConfigureAwait(false);
+        MembershipView view = await control.MembersAsync(context.RequestAborted);
+        await WriteAsync(context, ClusterView.Members(view), ClusterJson.Default.ClusterMembers);
     }
 
     private static async Task MemberAsync(HttpContext context, IMeshControl control)
     {
-        MembershipView view = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
-        await WriteAsync(context, ClusterView.Show(Meant(context, view)), ClusterJson.Default.ClusterMember).ConfigureAwait(false);
+        MembershipView view = await control.MembersAsync(context.RequestAborted);
+        await WriteAsync(context, ClusterView.Show(Meant(context, view)), ClusterJson.Default.ClusterMember);
     }
 
     private static async Task SeedsAsync(HttpContext context, IMeshControl control)
     {
-        MembershipView view = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
-        await WriteAsync(context, ClusterView.Seeds(view), ClusterJson.Default.SeedNodes).ConfigureAwait(false);
+        MembershipView view = await control.MembersAsync(context.RequestAborted);
+        await WriteAsync(context, ClusterView.Seeds(view), ClusterJson.Default.SeedNodes);
     }
 
     private static async Task StreamAsync(HttpContext context, IMeshControl control)
@@ -90,7 +90,7 @@ public static class ClusterRoutes
             DomainEvent[] changes = [.. DomainEvents.Between(previous, view).Where(happened => wanted.Contains(happened.Type))];
             previous = view;
             return changes.Select(happened => new StreamedEvent(happened.Type, JsonSerializer.Serialize(happened, ClusterJson.Default.DomainEvent)));
-        }).ConfigureAwait(false);
+        });
     }
 
     /// <summary>These routes report errors in Akka's format.</summary>
@@ -109,12 +109,12 @@ public static class ClusterRoutes
 
     private static async Task ReadyAsync(HttpContext context, IMeshControl control)
     {
-        StatusReport status = await control.StatusAsync(context.RequestAborted).ConfigureAwait(false);
+        StatusReport status = await control.StatusAsync(context.RequestAborted);
         if (status.State != HostState.Ready)
         {
             context.Response.StatusCode = StatusCodes.Status500InternalServerError;
             context.Response.ContentType = PlainText;
-            await context.Response.WriteAsync($"Not Healthy: this host is {status.State}", context.RequestAborted).ConfigureAwait(false);
+            await context.Response.WriteAsync($"Not Healthy: this host is {status.State}", context.RequestAborted);
         }
     }
 

@@ -37,25 +37,25 @@ public static class HostsRoutes
 
     private static async Task AskAllAsync(HttpContext context, IMeshHosts hosts)
     {
-        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context).ConfigureAwait(false);
+        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context);
         context.Response.ContentType = "application/x-ndjson";
-        await foreach (HostResult result in hosts.AskAllAsync(question, timeout, context.RequestAborted).ConfigureAwait(false))
+        await foreach (HostResult result in hosts.AskAllAsync(question, timeout, context.RequestAborted))
         {
             byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(Line(result), LineJson.Sentences.HostLine), (byte)'\n'];
-            await context.Response.Body.WriteAsync(line, context.RequestAborted).ConfigureAwait(false);
-            await context.Response.Body.FlushAsync(context.RequestAborted).ConfigureAwait(false);
+            await context.Response.Body.WriteAsync(line, context.RequestAborted);
+            await context.Response.Body.FlushAsync(context.RequestAborted);
         }
     }
 
     private static async Task AskAsync(HttpContext context, IMeshHosts hosts)
     {
-        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context).ConfigureAwait(false);
+        (HostQuestion question, TimeSpan timeout) = await ReadAsync(context);
         string host = (string?)context.GetRouteValue("host") ?? "";
-        HostResult result = await hosts.AskAsync(host, question, timeout, context.RequestAborted).ConfigureAwait(false);
+        HostResult result = await hosts.AskAsync(host, question, timeout, context.RequestAborted);
         HostAnswer answer = result.Answer ?? throw ControlException.Late(result.Error!);
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = "application/json; charset=utf-8";
-        await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted).ConfigureAwait(false);
+        await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted);
     }
 
     private static async Task<(HostQuestion Question, TimeSpan Timeout)> ReadAsync(HttpContext context)
@@ -63,7 +63,7 @@ public static class HostsRoutes
         HttpRequest request = context.Request;
         QueryBuilder query = new(request.Query.Where(pair => pair.Key != Timeout));
         using MemoryStream body = new();
-        await request.Body.CopyToAsync(body, context.RequestAborted).ConfigureAwait(false);
+        await request.Body.CopyToAsync(body, context.RequestAborted);
         string path = new PathString($"/meshnet/{context.GetRouteValue("path")}").ToUriComponent();
         HostQuestion question = new(request.Method, path + query.ToQueryString().ToUriComponent(), body.ToArray()) { RequestId = context.TraceIdentifier };
         return (question, ReadTimeout(request.Query[Timeout]));

@@ -26,19 +26,19 @@ public static class ManagementRoutes
         Get(routes, "/meshnet/nodes", ModelJson.Default.NodeRowArray, context => NodesAsync(control, context.RequestAborted))
             .Describe("Lists the hosts");
         Get(routes, "/meshnet/epoch", ModelJson.Default.EpochRow, async context =>
-            Rows.Epoch(await control.AskAsync<EpochReport>(GetEpoch.Instance, context.RequestAborted).ConfigureAwait(false)))
+            Rows.Epoch(await control.AskAsync<EpochReport>(GetEpoch.Instance, context.RequestAborted)))
             .Describe("Shows the epoch's voters and the progress of host removals");
         Get(routes, "/meshnet/key", ModelJson.Default.KeyStatus, async context =>
-            Rows.Key(await control.AskAsync<KeyReport>(GetKeyReport.Instance, context.RequestAborted).ConfigureAwait(false)))
+            Rows.Key(await control.AskAsync<KeyReport>(GetKeyReport.Instance, context.RequestAborted)))
             .Describe("Shows which key each host uses");
         Get(routes, "/meshnet/networks", ModelJson.Default.NetworkRowArray, async context =>
-            Rows.Networks(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
+            Rows.Networks(await control.ViewAsync(context.RequestAborted)))
             .Describe("Lists the networks");
         Get(routes, "/meshnet/networks/{name}", ModelJson.Default.NetworkInspectionArray, async context =>
-            Rows.Inspect(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false), Name(context)))
+            Rows.Inspect(await control.ViewAsync(context.RequestAborted), Name(context)))
             .Describe("Shows a network as Docker does, with the containers of all hosts", s_network);
         Get(routes, "/meshnet/endpoints", ModelJson.Default.EndpointRowArray, async context =>
-            Rows.Endpoints(await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
+            Rows.Endpoints(await control.ViewAsync(context.RequestAborted)))
             .Describe("Lists the containers of all hosts");
         Get(routes, "/meshnet/vitals", ModelJson.Default.VitalsRow, _ => Task.FromResult(control.Vitals()))
             .Describe("Shows the daemon's uptime, memory and clock");
@@ -49,7 +49,7 @@ public static class ManagementRoutes
             async context =>
             {
                 GetAddressSpace request = new(context.Request.Query["network"].ToString());
-                return Rows.Blocks(await control.AskAsync<AddressSpaceReport>(request, context.RequestAborted).ConfigureAwait(false));
+                return Rows.Blocks(await control.AskAsync<AddressSpaceReport>(request, context.RequestAborted));
             },
             query: "network")
             .Describe("Shows which host owns which block of addresses",
@@ -61,7 +61,7 @@ public static class ManagementRoutes
     public static void MapWriting(IEndpointRouteBuilder routes, IMeshControl control)
     {
         Get(routes, "/meshnet/paths", ModelJson.Default.PathRowArray, async context =>
-            Rows.Paths(await control.PathsAsync(context.RequestAborted).ConfigureAwait(false), await control.ViewAsync(context.RequestAborted).ConfigureAwait(false)))
+            Rows.Paths(await control.PathsAsync(context.RequestAborted), await control.ViewAsync(context.RequestAborted)))
             .Describe("Probes the paths between this host and all others, which takes up to two seconds");
         Get(routes, "/meshnet/pings", ModelJson.Default.PingRowArray, context => control.PingsAsync(context.RequestAborted))
             .Describe("Pings the hosts that this one has a plain path to, and finds the largest packet that passes");
@@ -71,7 +71,7 @@ public static class ManagementRoutes
             .Describe("Lists the effective settings, without secrets");
         Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, async context =>
         {
-            MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
+            MeshView view = await control.ViewAsync(context.RequestAborted);
             IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
             return TraceSearch.FindEnds(view, Value(context, "from"), Value(context, "to"), features);
         })
@@ -93,8 +93,8 @@ public static class ManagementRoutes
                 new("port", "The destination port; without it, one that the policy allows", "5432"));
         Get(routes, "/meshnet/dial/{host}", ModelJson.Default.TraceConnection, async context =>
         {
-            MembershipView members = await control.MembersAsync(context.RequestAborted).ConfigureAwait(false);
-            return await ConnectionProbe.DialAsync(members, Value(context, "host")).ConfigureAwait(false);
+            MembershipView members = await control.MembersAsync(context.RequestAborted);
+            return await ConnectionProbe.DialAsync(members, Value(context, "host"));
         })
             .Describe(
                 "Connects to an open host's advertised address; tries nothing for any other host",
@@ -105,14 +105,14 @@ public static class ManagementRoutes
 
     private static async Task<TraceConnection> ConnectAsync(IMeshControl control, HttpContext context)
     {
-        MeshView view = await control.ViewAsync(context.RequestAborted).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(context.RequestAborted);
 
         // A running container is found at once.
         CgroupProcesses processes = new(new() { Limit = TimeSpan.FromMilliseconds(300) }, TimeProvider.System);
         ConnectionProbe probe = new(
             view, DaemonFeature.TracesOf(control.Features), id => processes.FindAsync(id, context.RequestAborted));
         string port = context.Request.Query["port"].ToString();
-        return await probe.RunAsync(Value(context, "from"), Value(context, "to"), port).ConfigureAwait(false);
+        return await probe.RunAsync(Value(context, "from"), Value(context, "to"), port);
     }
 
     private static void MapChanges(IEndpointRouteBuilder routes, IMeshControl control)
@@ -137,8 +137,8 @@ public static class ManagementRoutes
             .Describe("Creates a network and returns its id");
         RequestDelegate remove = async context =>
         {
-            RemovedNetwork removed = await RemoveAsync(control, context).ConfigureAwait(false);
-            await WriteAsync(context, removed, ModelJson.Default.RemovedNetwork).ConfigureAwait(false);
+            RemovedNetwork removed = await RemoveAsync(control, context);
+            await WriteAsync(context, removed, ModelJson.Default.RemovedNetwork);
         };
         Post(routes, "/meshnet/admin/restart", control.RestartAdminAsync).Describe("Restarts this host's admin system and nothing else");
         Post(routes, "/meshnet/detach", control.DetachLabelledAsync)
@@ -163,12 +163,12 @@ public static class ManagementRoutes
     {
         using Stream document = typeof(ManagementRoutes).Assembly.GetManifestResourceStream("openapi.json")!;
         context.Response.ContentType = "application/json";
-        await document.CopyToAsync(context.Response.Body, context.RequestAborted).ConfigureAwait(false);
+        await document.CopyToAsync(context.Response.Body, context.RequestAborted);
     }
 
     private static async Task<StatusReport> StatusAsync(IMeshControl control, HttpContext context)
     {
-        StatusReport status = await control.StatusAsync(context.RequestAborted).ConfigureAwait(false);
+        StatusReport status = await control.StatusAsync(context.RequestAborted);
         return PrivateRecords.AreWithheld(context) ? status.WithoutPrivateNotices() : status;
     }
 
@@ -179,24 +179,23 @@ public static class ManagementRoutes
         Task<EpochReport> epoch = control.AskAsync<EpochReport>(GetEpoch.Instance, cancellation);
         Task<PathAnswers> paths = control.KnownPathsAsync(cancellation);
         Task<KeyReport> key = control.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation);
-        await Task.WhenAll(members, view, epoch, paths, key).ConfigureAwait(false);
+        await Task.WhenAll(members, view, epoch, paths, key);
         NodeRow[] rows = Rows.Nodes(
-            await members.ConfigureAwait(false), await view.ConfigureAwait(false), await epoch.ConfigureAwait(false), control.LastSeen, await paths.ConfigureAwait(false));
+            await members, await view, await epoch, control.LastSeen, await paths);
         Dictionary<string, CredentialRow> credentials =
-            (await key.ConfigureAwait(false)).Admission?.Hosts.ToDictionary(host => host.Key.ToString(), host => CredentialRow.Of(host.Value)) ?? [];
+            (await key).Admission?.Hosts.ToDictionary(host => host.Key.ToString(), host => CredentialRow.Of(host.Value)) ?? [];
         return [.. rows.Select(row => row with { AdmittedWith = credentials.GetValueOrDefault(row.Id) })];
     }
 
     private static async Task<RemovedNetwork> RemoveAsync(IMeshControl control, HttpContext context)
     {
-        MeshView view = await control.AskAsync<MeshView>(GetMeshView.Instance, context.RequestAborted)
-            .ConfigureAwait(false);
+        MeshView view = await control.AskAsync<MeshView>(GetMeshView.Instance, context.RequestAborted);
         NetworkId? network = view.Networks.Values.OpenByName(Name(context))?.Id;
         ILookup<bool, string> byHasOthers = ClientView.All(view)
             .Where(client => client.Endpoints.Any(own => own.Network.Id == network))
             .ToLookup(client => client.Endpoints.Count(own => !own.Network.Closing) > 1, client => client.Name);
-        await control.AskAsync<Acknowledged>(new CloseNetwork(Name(context)), context.RequestAborted).ConfigureAwait(false);
-        await control.AskAsync<Acknowledged>(new AwaitPeers(network), context.RequestAborted).ConfigureAwait(false);
+        await control.AskAsync<Acknowledged>(new CloseNetwork(Name(context)), context.RequestAborted);
+        await control.AskAsync<Acknowledged>(new AwaitPeers(network), context.RequestAborted);
         return new(Name(context))
         {
             DetachedClients = [.. byHasOthers[true]],
@@ -245,12 +244,12 @@ public static class ManagementRoutes
             Further = [.. request.FurtherSubnets.Select(AddressText.Subnet)],
             Auxiliary = auxiliary,
         };
-        return (await control.AskAsync<NetworkBound>(create, cancellation).ConfigureAwait(false)).Network.ToString();
+        return (await control.AskAsync<NetworkBound>(create, cancellation)).Network.ToString();
     }
 
     private static async Task<string> RotateAsync(IMeshControl control, CancellationToken cancellation)
     {
-        KeyStatus status = Rows.Key(await control.AskAsync<KeyReport>(RotateKey.Instance, cancellation).ConfigureAwait(false));
+        KeyStatus status = Rows.Key(await control.AskAsync<KeyReport>(RotateKey.Instance, cancellation));
         return $"new key {status.Key} for {string.Join(", ", status.Hosts.Select(host => host.Reachable ? host.Name : $"{host.Name} (when it comes back)"))}: "
             + "'meshnet key status' shows each host's progress, and 'meshnet token' prints the new token when it is in use";
     }

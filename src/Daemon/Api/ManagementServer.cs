@@ -68,12 +68,12 @@ public sealed class ManagementServer : IAsyncDisposable
         ManagementServer server = new(control, failed, new(Path.GetDirectoryName(socketPath)!));
         try
         {
-            await server.StartAsync(socketPath, settings, control).ConfigureAwait(false);
+            await server.StartAsync(socketPath, settings, control);
             return server;
         }
         catch
         {
-            await server.DisposeAsync().ConfigureAwait(false);
+            await server.DisposeAsync();
             throw;
         }
     }
@@ -86,11 +86,11 @@ public sealed class ManagementServer : IAsyncDisposable
         {
             Map(application, application, control);
             ClusterCommands.Map(application, control);
-        }).ConfigureAwait(false);
+        });
         File.SetUnixFileMode(socketPath, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         if (settings is not null)
         {
-            await ServeAsync(settings, control).ConfigureAwait(false);
+            await ServeAsync(settings, control);
         }
     }
 
@@ -107,8 +107,7 @@ public sealed class ManagementServer : IAsyncDisposable
         {
             try
             {
-                await ServeAtAsync(one, DescriptorBudget.Current.ManagementConnections / all.Length, control)
-                    .ConfigureAwait(false);
+                await ServeAtAsync(one, DescriptorBudget.Current.ManagementConnections / all.Length, control);
                 _served.Add(one.Listen);
             }
             catch (ControlException closed)
@@ -144,7 +143,7 @@ public sealed class ManagementServer : IAsyncDisposable
                     // In read-only mode these get 405, as in Akka.
                     ClusterCommands.Map(permitted, control);
                 }
-            }).ConfigureAwait(false);
+            });
         }
         catch (Exception error) when (error is IOException or SocketException)
         {
@@ -165,7 +164,7 @@ public sealed class ManagementServer : IAsyncDisposable
     {
         foreach (Listener listener in _listeners)
         {
-            await listener.DisposeAsync().ConfigureAwait(false);
+            await listener.DisposeAsync();
         }
 
         _metrics.Dispose();
@@ -228,12 +227,12 @@ public sealed class ManagementServer : IAsyncDisposable
         Listener listener = new(application, limits);
         try
         {
-            await application.StartAsync().ConfigureAwait(false);
+            await application.StartAsync();
             _listeners.Add(listener);
         }
         catch
         {
-            await listener.DisposeAsync().ConfigureAwait(false);
+            await listener.DisposeAsync();
             throw;
         }
     }
@@ -256,9 +255,9 @@ public sealed class ManagementServer : IAsyncDisposable
         public async ValueTask DisposeAsync()
         {
             // Stop first: disposing alone aborts responses in progress.
-            await Application.StopAsync().ConfigureAwait(false);
-            await Application.DisposeAsync().ConfigureAwait(false);
-            await Limits.DisposeAsync().ConfigureAwait(false);
+            await Application.StopAsync();
+            await Application.DisposeAsync();
+            await Limits.DisposeAsync();
         }
     }
 }

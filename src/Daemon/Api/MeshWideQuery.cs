@@ -63,8 +63,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
     {
         List<(ProblemDetail Problem, string Host)> found = [];
         await foreach (HostResult result in control.Hosts
-            .AskAllAsync(HostQuestion.Get("/meshnet/status"), HostAnswers.Timeout, cancellation)
-            .ConfigureAwait(false))
+            .AskAllAsync(HostQuestion.Get("/meshnet/status"), HostAnswers.Timeout, cancellation))
         {
             (StatusReport? status, string error) = HostAnswers.Read(result, ModelJson.Default.StatusReport);
             // An unreachable host is already reported by the others.
@@ -83,17 +82,17 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
 
     private async Task<PathRow[]> ProbePathsAsync(string host, CancellationToken cancellation)
     {
-        HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PathProbeTimeout, cancellation).ConfigureAwait(false);
+        HostResult result = await control.Hosts.AskAsync(host, HostQuestion.Get("/meshnet/paths"), PathProbeTimeout, cancellation);
         return HostAnswers.Read(result, ModelJson.Default.PathRowArray).Answer ?? [];
     }
 
     private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(cancellation);
         IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
         TraceEnds ends = TraceSearch.FindEnds(view, from, to, features);
         TraceHosts hosts = new(control.Hosts, cancellation);
-        return await TraceRun.FollowAsync(ends, hosts, features).ConfigureAwait(false);
+        return await TraceRun.FollowAsync(ends, hosts, features);
     }
 
     private sealed class TraceHosts(IMeshHosts hosts, CancellationToken cancellation) : ITraceHosts
@@ -103,7 +102,7 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
         {
             HostQuestion question = HostQuestion.Get($"/meshnet/{route}");
             return HostAnswers.Read(
-                await hosts.AskAsync(at.Node, question, TraceRun.Timeout, cancellation).ConfigureAwait(false), type);
+                await hosts.AskAsync(at.Node, question, TraceRun.Timeout, cancellation), type);
         }
     }
 }

@@ -22,10 +22,10 @@ internal sealed class RequestFailures(RequestFailed failed)
         RequestId.Assign(context);
         try
         {
-            await next(context).ConfigureAwait(false);
+            await next(context);
             if (context.Response is { HasStarted: false, StatusCode: >= 400 })
             {
-                await WriteAsync(context, context.Response.StatusCode, Unrouted(context)).ConfigureAwait(false);
+                await WriteAsync(context, context.Response.StatusCode, Unrouted(context));
             }
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
@@ -43,7 +43,7 @@ internal sealed class RequestFailures(RequestFailed failed)
                 return;
             }
 
-            await WriteAsync(context, status, sentence, (error as ControlException)?.Code).ConfigureAwait(false);
+            await WriteAsync(context, status, sentence, (error as ControlException)?.Code);
         }
     }
 

@@ -73,7 +73,7 @@ internal sealed class BootstrapService : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await _stop.CancelAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _context.SidePort.StopListening();
         _exchange.Dispose();
@@ -87,7 +87,7 @@ internal sealed class BootstrapService : IAsyncDisposable
         {
             long began = Stopwatch.GetTimestamp();
             bool wasOutside = _presence.Inside is null;
-            ImmutableArray<Problem> problems = await TryAsync(stop).ConfigureAwait(false);
+            ImmutableArray<Problem> problems = await TryAsync(stop);
             _problems.Report(problems);
             if (string.Join("; ", problems.Where(problem => problem.Type.Delay == TimeSpan.Zero)) is var text && text != _logged && (_logged = text).Length > 0)
             {
@@ -98,7 +98,7 @@ internal sealed class BootstrapService : IAsyncDisposable
             TimeSpan pause = _rounds == QuickRounds ? s_slowPause : BootstrapOptions.Round - Stopwatch.GetElapsedTime(began);
             if (pause > TimeSpan.Zero && !(wasOutside && _presence.Inside is not null))
             {
-                await Task.Delay(pause, stop).ConfigureAwait(false);
+                await Task.Delay(pause, stop);
             }
         }
     }
@@ -113,12 +113,12 @@ internal sealed class BootstrapService : IAsyncDisposable
                 return [BootstrapProblems.Left.Raise("")];
             }
 
-            SecretFile secret = await SecretFile.ReadAsync(_settings, stop).ConfigureAwait(false);
+            SecretFile secret = await SecretFile.ReadAsync(_settings, stop);
             bool isExposed = secret.IsExposed && !TryProtectSecret();
-            ImmutableArray<Problem> problems = _presence.Inside is { } mesh ? await WatchAsync(mesh, secret, stop).ConfigureAwait(false)
-                : secret.Verbatim is { } verbatim && ++_probes % VerbatimEvery == 0 ? await ProbeAsync(verbatim, mayFound: false, stop).ConfigureAwait(false)
-                : secret.Shared is { } shared ? await ProbeAsync(shared, mayFound: true, stop).ConfigureAwait(false)
-                : await JoinAsync(secret.Text, stop).ConfigureAwait(false);
+            ImmutableArray<Problem> problems = _presence.Inside is { } mesh ? await WatchAsync(mesh, secret, stop)
+                : secret.Verbatim is { } verbatim && ++_probes % VerbatimEvery == 0 ? await ProbeAsync(verbatim, mayFound: false, stop)
+                : secret.Shared is { } shared ? await ProbeAsync(shared, mayFound: true, stop)
+                : await JoinAsync(secret.Text, stop);
             return isExposed ? problems.Add(BootstrapProblems.SecretExposed.Raise("", _settings.SecretFile)) : problems;
         }
         catch (FormatException unusable)
@@ -150,7 +150,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     private async Task<ImmutableArray<Problem>> ProbeAsync(ClusterSecret secret, bool mayFound, CancellationToken stop)
     {
         _exchange.Use(secret);
-        ResolvedSeeds seeds = await ResolveAsync(stop).ConfigureAwait(false);
+        ResolvedSeeds seeds = await ResolveAsync(stop);
         if (seeds is { Hosts.IsEmpty: true, Error: { } error })
         {
             return [BootstrapProblems.SeedsUnknown.Raise("", error)];
@@ -158,27 +158,26 @@ internal sealed class BootstrapService : IAsyncDisposable
 
         if (_context.Settings.AdvertiseExternal is { } external)
         {
-            _context.Adapters.UseExternal((await ExternalAddress.ResolveAsync(external, former: null, stop).ConfigureAwait(false)).Address);
+            _context.Adapters.UseExternal((await ExternalAddress.ResolveAsync(external, former: null, stop)).Address);
         }
 
         IPEndPoint self = _context.Adapters.FindUnderlay("", seeds.Route).Address;
         await _steps.ListenAsync(() => _context.SidePort.Listen(
-            _context.Settings.Packets with { Listen = ListenAddress.Of(_context.Settings, self) }, _exchange), stop)
-            .ConfigureAwait(false);
+            _context.Settings.Packets with { Listen = ListenAddress.Of(_context.Settings, self) }, _exchange), stop);
         _exchange.BeginRound(seeds.For(self), self);
-        await Task.Delay(BootstrapOptions.Round, stop).ConfigureAwait(false);
+        await Task.Delay(BootstrapOptions.Round, stop);
         switch (_exchange.EndRound())
         {
             case BootstrapEffect.Wait wait:
                 return _presence.Inside is null ? [wait.Reason] : [];
             case BootstrapEffect.Join join:
-                await EnterAsync(join, secret, stop).ConfigureAwait(false);
+                await EnterAsync(join, secret, stop);
                 return [];
             case var _ when !mayFound:
                 return [];
             default:
                 Log.Info("bootstrap: all seeds answer and none is a member, so this host, the lowest of them, founds the mesh");
-                await _steps.FoundAsync(secret, seeds.Route, stop).ConfigureAwait(false);
+                await _steps.FoundAsync(secret, seeds.Route, stop);
                 return [];
         }
     }
@@ -188,11 +187,11 @@ internal sealed class BootstrapService : IAsyncDisposable
     {
         try
         {
-            await WithAsync(AdmissionToken.OfShared(secret).Secret).ConfigureAwait(false);
+            await WithAsync(AdmissionToken.OfShared(secret).Secret);
         }
         catch (ControlException silent) when (silent.Code == RefusalCode.HostUnreachable)
         {
-            await WithAsync(secret).ConfigureAwait(false);
+            await WithAsync(secret);
         }
 
         Task WithAsync(ClusterSecret credential) => _steps.EnterAsync(new(new JoinToken(join.Mesh, credential).Print(), join.Contact.ToString()), stop);
@@ -202,8 +201,8 @@ internal sealed class BootstrapService : IAsyncDisposable
     private async Task<ImmutableArray<Problem>> JoinAsync(string credential, CancellationToken stop)
     {
         _exchange.Use(null);
-        ResolvedSeeds seeds = await ResolveAsync(stop).ConfigureAwait(false);
-        IPEndPoint[] listening = await JoinContacts.ListeningAsync(_context.Adapters, [.. seeds.Addresses], stop).ConfigureAwait(false);
+        ResolvedSeeds seeds = await ResolveAsync(stop);
+        IPEndPoint[] listening = await JoinContacts.ListeningAsync(_context.Adapters, [.. seeds.Addresses], stop);
         if (listening.Length == 0)
         {
             return
@@ -214,7 +213,7 @@ internal sealed class BootstrapService : IAsyncDisposable
             ];
         }
 
-        await _steps.EnterAsync(new(credential, string.Join<IPEndPoint>(' ', listening)), stop).ConfigureAwait(false);
+        await _steps.EnterAsync(new(credential, string.Join<IPEndPoint>(' ', listening)), stop);
         return [];
     }
 
@@ -224,21 +223,21 @@ internal sealed class BootstrapService : IAsyncDisposable
         try
         {
             if (_presence.Life.Phase != HostPhase.Member
-                || await _presence.StandingAsync(stop).ConfigureAwait(false) is not { IsOut: false, IsRetired: false })
+                || await _presence.StandingAsync(stop) is not { IsOut: false, IsRetired: false })
             {
                 _exchange.Use(null);
                 return _memberProblems = [];
             }
 
             ClusterId id = mesh.Identity.Node.Cluster;
-            ClusterSecret key = (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, stop).ConfigureAwait(false)).Secret;
+            ClusterSecret key = (await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, stop)).Secret;
             ClusterSecret? shared = key.Equals(secret.Verbatim) ? key : secret.Shared;
             _exchange.Use(shared);
-            bool isCurrent = await AdmitsAsync(secret, stop).ConfigureAwait(false)
+            bool isCurrent = await AdmitsAsync(secret, stop)
                 ?? (secret.Token is { } token ? token == new JoinToken(id, key) : key.Equals(shared ?? key));
-            ImmutableArray<Problem> problems = secret.Shared is null ? [] : await WatchSeedsAsync(mesh, isCurrent, stop).ConfigureAwait(false);
+            ImmutableArray<Problem> problems = secret.Shared is null ? [] : await WatchSeedsAsync(mesh, isCurrent, stop);
             _memberProblems = isCurrent ? problems : problems.Add(BootstrapProblems.SecretOutdated.Raise("", id.ToShortString()));
-            await ReplaceFormerAsync(stop).ConfigureAwait(false);
+            await ReplaceFormerAsync(stop);
         }
         catch (ControlException busy)
         {
@@ -252,7 +251,7 @@ internal sealed class BootstrapService : IAsyncDisposable
     /// <summary>Publishes what the file holds, and says whether it admits. Null if that depends on its being the mesh's key.</summary>
     private async Task<bool?> AdmitsAsync(SecretFile secret, CancellationToken stop)
     {
-        if (secret.Use is not { } use || await AdmissionAsync().ConfigureAwait(false) is not { } report)
+        if (secret.Use is not { } use || await AdmissionAsync() is not { } report)
         {
             return null;
         }
@@ -261,14 +260,14 @@ internal sealed class BootstrapService : IAsyncDisposable
         (string, bool) seen = (use.Token.Id, report.IsValid(use.Token.Id));
         if (report.InFile != use.Token.Id || seen != _announced)
         {
-            await _presence.AskAsync<Acknowledged>(use, stop).ConfigureAwait(false);
+            await _presence.AskAsync<Acknowledged>(use, stop);
             _announced = seen;
-            report = (await AdmissionAsync().ConfigureAwait(false))!;
+            report = (await AdmissionAsync())!;
         }
 
         return report.IsValid(use.Token.Id);
 
-        async Task<AdmissionReport?> AdmissionAsync() => (await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, stop).ConfigureAwait(false)).Admission;
+        async Task<AdmissionReport?> AdmissionAsync() => (await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, stop)).Admission;
     }
 
     private async Task<ImmutableArray<Problem>> WatchSeedsAsync(RunningMesh mesh, bool isSecretCurrent, CancellationToken stop)
@@ -276,11 +275,11 @@ internal sealed class BootstrapService : IAsyncDisposable
         if (_resolved is not { } resolved || Stopwatch.GetElapsedTime(resolved.At) >= (_hasSeed ? s_listAge : s_listAgeWithoutSeed))
         {
             // While names do not resolve, the last list is still the best guess.
-            ResolvedSeeds fresh = await ResolveAsync(stop).ConfigureAwait(false);
+            ResolvedSeeds fresh = await ResolveAsync(stop);
             _resolved = resolved = (fresh.Hosts.IsEmpty && _resolved is { } last ? fresh with { Hosts = last.Seeds.Hosts } : fresh, Stopwatch.GetTimestamp());
         }
 
-        MembershipView members = await _presence.MembersAsync(stop).ConfigureAwait(false);
+        MembershipView members = await _presence.MembersAsync(stop);
         IPEndPoint[] alive = [.. members.Members.Values.Where(member => member.Status == MemberStatus.Alive).Select(member => member.Address)];
         IPEndPoint self = mesh.Underlay.Address;
         (_hasSeed, ImmutableArray<Problem> problems) = _exchange.Watch(mesh.Identity.Node.Cluster, resolved.Seeds.For(self), self, alive, isSecretCurrent);
@@ -295,13 +294,13 @@ internal sealed class BootstrapService : IAsyncDisposable
             return;
         }
 
-        MembershipView members = await _presence.MembersAsync(stop).ConfigureAwait(false);
-        EpochReport epoch = await _presence.AskAsync<EpochReport>(GetEpoch.Instance, stop).ConfigureAwait(false);
+        MembershipView members = await _presence.MembersAsync(stop);
+        EpochReport epoch = await _presence.AskAsync<EpochReport>(GetEpoch.Instance, stop);
         ImmutableArray<string> former = [.. FormerIdentities.ToRemove(members, [.. epoch.Removals.Select(removal => removal.Node)]).Select(id => id.ToString())];
         if (!former.IsEmpty && !former.SequenceEqual(_replaced))
         {
             _replaced = former;
-            Log.Warning("this host was re-imaged and has joined again; {0}", await _removal.ReplaceAsync(former, stop).ConfigureAwait(false));
+            Log.Warning("this host was re-imaged and has joined again; {0}", await _removal.ReplaceAsync(former, stop));
         }
     }
 
@@ -311,14 +310,14 @@ internal sealed class BootstrapService : IAsyncDisposable
         string? failure = null;
         try
         {
-            printed = _settings.SeedCommand.Length == 0 ? [] : await SeedCommand.RunAsync(_settings.SeedCommand, SeedCommand.Timeout, stop).ConfigureAwait(false);
+            printed = _settings.SeedCommand.Length == 0 ? [] : await SeedCommand.RunAsync(_settings.SeedCommand, SeedCommand.Timeout, stop);
         }
         catch (Exception error) when (error is IOException or FormatException)
         {
             failure = $"meshnet.bootstrap.seed-command ({_settings.SeedCommandOrigin}) failed: {error.Message}";
         }
 
-        ResolvedSeeds seeds = await ResolvedSeeds.OfAsync(_settings.Seeds.Union(printed), _context.Settings.GossipPort, stop).ConfigureAwait(false);
+        ResolvedSeeds seeds = await ResolvedSeeds.OfAsync(_settings.Seeds.Union(printed), _context.Settings.GossipPort, stop);
         return seeds with { Error = failure ?? seeds.Error ?? (seeds.Hosts.IsEmpty ? "meshnet.bootstrap.seed-command printed no host" : null) };
     }
 }

@@ -84,8 +84,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
         }
 
         RunningMesh mesh = _presence.Mesh();
-        JoinSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
-        MembershipView members = await _presence.MembersAsync(cancellation).ConfigureAwait(false);
+        JoinSecret key = await KeyAsync(cancellation);
+        MembershipView members = await _presence.MembersAsync(cancellation);
         IssuedInvitation issued = new(new(RandomNumberGenerator.GetBytes(ClusterSecret.Length)), key.Term, Now + request.TtlSeconds, request.Uses);
         lock (_gate)
         {
@@ -107,7 +107,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 
     public async Task<InvitationRow[]> ListAsync(CancellationToken cancellation)
     {
-        JoinSecret key = await KeyAsync(cancellation).ConfigureAwait(false);
+        JoinSecret key = await KeyAsync(cancellation);
         return
         [
             .. Stored().Where(issued => issued.StateAt(Now, key) == InvitationState.Valid).OrderBy(issued => issued.Expires)
@@ -170,8 +170,8 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     }
 
     private async Task<JoinSecret> KeyAsync(CancellationToken cancellation) =>
-        await _presence.StandingAsync(cancellation).ConfigureAwait(false) is { IsOut: false } && _presence.Life.Phase == HostPhase.Member
-            ? await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation).ConfigureAwait(false)
+        await _presence.StandingAsync(cancellation) is { IsOut: false } && _presence.Life.Phase == HostPhase.Member
+            ? await _presence.AskAsync<JoinSecret>(GetJoinSecret.Instance, cancellation)
             : throw ControlException.Conflict(
                 "this host is still joining its mesh, has left or was removed, so it cannot invite others: "
                 + "use a member",
@@ -193,16 +193,16 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
 
     private async Task ServeAsync()
     {
-        await foreach (Request request in _requests.Reader.ReadAllAsync().ConfigureAwait(false))
+        await foreach (Request request in _requests.Reader.ReadAllAsync())
         {
             try
             {
                 if (InvitationExchange.ReadRequest(request.Plain) is { } joiner)
                 {
-                    JoinSecret key = await KeyAsync(CancellationToken.None).ConfigureAwait(false);
+                    JoinSecret key = await KeyAsync(CancellationToken.None);
                     if (!TryAnswerInvitation(request, joiner, key))
                     {
-                        await AnswerTokenAsync(request, joiner, key.Secret).ConfigureAwait(false);
+                        await AnswerTokenAsync(request, joiner, key.Secret);
                     }
                 }
             }
@@ -217,7 +217,7 @@ internal sealed class InvitationIssuer : IMeshInvitations, IAsyncDisposable
     private async Task AnswerTokenAsync(Request request, PublicKey joiner, ClusterSecret key)
     {
         // Asked after the key, so that a token which a rotation has ended never gets that rotation's key.
-        KeyReport report = await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false);
+        KeyReport report = await _presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None);
         bool isValid = report.Admission?.Admits(request.Entry.Secret, joiner) == true;
         _context.System.Log.Info(isValid ? "{0} used token {1}" : "{0} was refused with token {1}", request.Source.Address, Invitation.IdOf(request.Entry.Secret));
         PublicKey? fresh = InvitationExchange.ReadFreshKey(request.Plain);

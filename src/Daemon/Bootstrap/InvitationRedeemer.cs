@@ -26,7 +26,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
     {
         IPEndPoint[] all = [.. others.Where(other => other.AddressFamily == invitation.Issuer.AddressFamily).Prepend(invitation.Issuer).Distinct()];
         Asking asking = new(invitation.Cluster, invitation.Secret, _ephemeral ??= KeyPair.Make(new CryptoRandom()), verdict => Refusal(invitation, verdict));
-        (ClusterSecret? key, IPEndPoint issuer, string cause) = await AskAsync(asking, all, cancellation).ConfigureAwait(false);
+        (ClusterSecret? key, IPEndPoint issuer, string cause) = await AskAsync(asking, all, cancellation);
         return key is not null ? (new(invitation.Cluster, key), issuer) : throw ControlException.Conflict(
             $"no answer from {invitation.Issuer}{cause}, which issued invitation {invitation.Id} and alone can accept it: check that it is in its mesh and that UDP port "
             + $"{invitation.Issuer.Port} is open, or run 'meshnet token create' on another member",
@@ -44,7 +44,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
         string causes = "";
         foreach (IGrouping<AddressFamily, IPEndPoint> family in contacts.GroupBy(contact => contact.AddressFamily))
         {
-            (ClusterSecret? key, IPEndPoint member, string cause) = await AskAsync(asking, [.. family], cancellation).ConfigureAwait(false);
+            (ClusterSecret? key, IPEndPoint member, string cause) = await AskAsync(asking, [.. family], cancellation);
             if (key is not null)
             {
                 return (new(mesh, key), member);
@@ -74,7 +74,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
                     cause = Send(socket, to, channel.Seal(InvitationExchange.Request(asking.Own.Public, asking.Fresh?.Public))) ?? cause;
                 }
 
-                if (await ReplyAsync(socket, channel, asking, callers, cancellation).ConfigureAwait(false) is { } reply)
+                if (await ReplyAsync(socket, channel, asking, callers, cancellation) is { } reply)
                 {
                     // A host with several addresses may answer from one that it does not advertise.
                     return (reply.Key, all.Contains(reply.Source) || callers.Contains(reply.Source) ? reply.Source : all[0], "");
@@ -129,7 +129,7 @@ internal sealed class InvitationRedeemer(int gossipPort)
         {
             while (true)
             {
-                SocketReceiveFromResult received = await socket.ReceiveFromAsync(buffer, socket.LocalEndPoint!, due.Token).ConfigureAwait(false);
+                SocketReceiveFromResult received = await socket.ReceiveFromAsync(buffer, socket.LocalEndPoint!, due.Token);
                 if (channel.Open(buffer.AsSpan(0, received.ReceivedBytes)) is { } plain
                     && InvitationExchange.ReadReply(plain, asking.Own, asking.Channel, asking.Fresh) is { } reply)
                 {

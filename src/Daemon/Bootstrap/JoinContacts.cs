@@ -53,8 +53,8 @@ internal static class JoinContacts
 
         MembershipCheck check = new(context, presence);
         bool isCall = command.Token.Length == 0 && !names.IsEmpty;
-        Member[] ignoring = await check.FindIgnoringAsync(mayRecover: isCall, cancellation).ConfigureAwait(false);
-        HostStanding standing = await presence.StandingAsync(cancellation).ConfigureAwait(false);
+        Member[] ignoring = await check.FindIgnoringAsync(mayRecover: isCall, cancellation);
+        HostStanding standing = await presence.StandingAsync(cancellation);
         if (standing.IsOut)
         {
             return null;
@@ -91,7 +91,7 @@ internal static class JoinContacts
         string ignored = command.Replace.Length == 0 ? "" : ". --replace applies only while a host joins: "
             + "to remove a former identity now, find its id in 'meshnet node ls --all', "
             + "and run 'meshnet node rm ID --assert-off'";
-        return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation).ConfigureAwait(false)).IsCutOff)
+        return isNew || (!names.IsEmpty && (await presence.MembersAsync(cancellation)).IsCutOff)
             ? $"{joined}. It now looks for other hosts of the mesh at {called}: "
                 + $"'meshnet node ls' shows those that answer{ignored}"
             : $"{joined}, and nothing was changed{ignored}";
@@ -100,9 +100,9 @@ internal static class JoinContacts
     /// <summary>Of several addresses, only those that accept connections: a failed join takes seconds to time out and undo.</summary>
     public static async Task<IPEndPoint[]> ChooseAsync(DaemonContext context, ImmutableArray<SeedName> names, CancellationToken cancellation)
     {
-        ResolvedSeeds resolved = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, cancellation).ConfigureAwait(false);
+        ResolvedSeeds resolved = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, cancellation);
         IPEndPoint[] all = [.. resolved.Addresses];
-        IPEndPoint[] chosen = all.Length == 1 ? all : await ListeningAsync(context.Adapters, all, cancellation).ConfigureAwait(false);
+        IPEndPoint[] chosen = all.Length == 1 ? all : await ListeningAsync(context.Adapters, all, cancellation);
         string silent = $"no answer from {string.Join<IPEndPoint>(", ", all)}: check that one of them is in a mesh, and that its gossip port is open for UDP and TCP";
         return chosen.Length > 0 ? chosen
             : names.IsEmpty ? throw ControlException.BadRequest("no host is given: add the name or address of a member of the mesh")
@@ -115,7 +115,7 @@ internal static class JoinContacts
     {
         foreach (IPEndPoint[] chunk in addresses.Chunk(ConnectionsAtOnce))
         {
-            SocketError[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.ConnectAsync(address, cancellation))).ConfigureAwait(false);
+            SocketError[] answers = await Task.WhenAll(chunk.Select(address => adapters.Diagnostics.ConnectAsync(address, cancellation)));
             if (answers.Contains(SocketError.Success))
             {
                 return [.. chunk.Where((_, index) => answers[index] == SocketError.Success)];

@@ -28,16 +28,16 @@ internal sealed class MembershipCheck(DaemonContext context, MeshPresence presen
         Member[] ignoring = [];
         for (int round = 0; round < RoundsMax; round++)
         {
-            HostStanding standing = await presence.StandingAsync(cancellation).ConfigureAwait(false);
-            Member[] asked = await ChooseAsync(cancellation).ConfigureAwait(false);
+            HostStanding standing = await presence.StandingAsync(cancellation);
+            Member[] asked = await ChooseAsync(cancellation);
             bool isOpen = standing.Problem is null || (mayRecover && standing.Phase == HostPhase.ShutOut);
             if (!isOpen || asked.Length == 0)
             {
                 return [];
             }
 
-            Member[] answering = await AnsweringAsync(asked, cancellation).ConfigureAwait(false);
-            ignoring = await ListeningAsync(asked.Except(answering), cancellation).ConfigureAwait(false);
+            Member[] answering = await AnsweringAsync(asked, cancellation);
+            ignoring = await ListeningAsync(asked.Except(answering), cancellation);
             if (standing.Problem is null && ignoring.Length <= answering.Length)
             {
                 return [];
@@ -50,8 +50,8 @@ internal sealed class MembershipCheck(DaemonContext context, MeshPresence presen
     /// <summary>A host that this one has locked or shut out ignores it too, and so proves nothing.</summary>
     private async Task<Member[]> ChooseAsync(CancellationToken cancellation)
     {
-        MembershipView view = await presence.MembersAsync(cancellation).ConfigureAwait(false);
-        KeyReport keys = await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation).ConfigureAwait(false);
+        MembershipView view = await presence.MembersAsync(cancellation);
+        KeyReport keys = await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation);
         IEnumerable<Member> others =
             from host in keys.Hosts
             where host.Progress != KeyProgress.LeftOut
@@ -68,8 +68,7 @@ internal sealed class MembershipCheck(DaemonContext context, MeshPresence presen
     {
         ProberClient prober = new(presence.Mesh().Parts.Transport, context.Times.Answer);
         PortReports probed = await prober
-            .PortsAsync(asked.ToImmutableSortedDictionary(member => member.Id, IPAddress? (_) => null), cancellation)
-            .ConfigureAwait(false);
+            .PortsAsync(asked.ToImmutableSortedDictionary(member => member.Id, IPAddress? (_) => null), cancellation);
         IEnumerable<NodeId> heard = probed.Reports.Where(one => one.Stream || one.DatagramIn).Select(one => one.Peer);
         return [.. asked.IntersectBy(heard, member => member.Id)];
     }
@@ -79,8 +78,7 @@ internal sealed class MembershipCheck(DaemonContext context, MeshPresence presen
     {
         Member[] tried = [.. silent.Where(member => !member.IsOutboundOnly && !_off.Contains(member.Id))];
         IPEndPoint[] listening = await JoinContacts
-            .ListeningAsync(context.Adapters, [.. tried.Select(member => member.Address)], cancellation)
-            .ConfigureAwait(false);
+            .ListeningAsync(context.Adapters, [.. tried.Select(member => member.Address)], cancellation);
         _off.UnionWith(tried.Where(member => !listening.Contains(member.Address)).Select(member => member.Id));
         return [.. tried.Where(member => !_off.Contains(member.Id))];
     }

@@ -17,15 +17,15 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
 
     /// <summary>The join command with this host's token, or with the key in a mesh whose token is its key.</summary>
     public async Task<string> LineAsync(CancellationToken cancellation) =>
-        await LineAsync(await AdmissionAsync(cancellation).ConfigureAwait(false) is null ? GetJoinSecret.Instance : new GetOwnToken(), cancellation).ConfigureAwait(false);
+        await LineAsync(await AdmissionAsync(cancellation) is null ? GetJoinSecret.Instance : new GetOwnToken(), cancellation);
 
     public async Task<string> LegacyLineAsync(CancellationToken cancellation)
     {
-        string line = await LineAsync(GetJoinSecret.Instance, cancellation).ConfigureAwait(false);
-        return await AdmissionAsync(cancellation).ConfigureAwait(false) is null ? line : $"{line}\n{LegacyNote}";
+        string line = await LineAsync(GetJoinSecret.Instance, cancellation);
+        return await AdmissionAsync(cancellation) is null ? line : $"{line}\n{LegacyNote}";
     }
 
-    public async Task<InvitationRow[]> ListTokensAsync(CancellationToken cancellation) => await AdmissionAsync(cancellation).ConfigureAwait(false) is not { } report ? [] :
+    public async Task<InvitationRow[]> ListTokensAsync(CancellationToken cancellation) => await AdmissionAsync(cancellation) is not { } report ? [] :
     [
         .. report.Tokens.Select(token => new InvitationRow(token.Key.Id, InvitationRow.Never, 0, report.Hosts.Values.Count(host => host.Credential.Id == token.Key.Id))
         {
@@ -37,23 +37,23 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
     public async Task<string?> RevokeTokenAsync(string id, CancellationToken cancellation)
     {
         id = id.ToLowerInvariant();
-        if (presence.Inside is null || (await AdmissionAsync(cancellation).ConfigureAwait(false))?.IsValid(id) != true)
+        if (presence.Inside is null || (await AdmissionAsync(cancellation))?.IsValid(id) != true)
         {
             return null;
         }
 
-        await presence.AskAsync<Acknowledged>(new RevokeToken(id), cancellation).ConfigureAwait(false);
-        return $"revoked {id}{await UnconfirmedAsync([id], cancellation).ConfigureAwait(false)}";
+        await presence.AskAsync<Acknowledged>(new RevokeToken(id), cancellation);
+        return $"revoked {id}{await UnconfirmedAsync([id], cancellation)}";
     }
 
     public async Task<string> UpgradeAsync(CancellationToken cancellation)
     {
-        if (await AdmissionAsync(cancellation).ConfigureAwait(false) is not null)
+        if (await AdmissionAsync(cancellation) is not null)
         {
             return "this mesh's tokens only admit already, and nothing was changed";
         }
 
-        await presence.AskAsync<KeyReport>(new UpgradeTokens(), cancellation).ConfigureAwait(false);
+        await presence.AskAsync<KeyReport>(new UpgradeTokens(), cancellation);
         return "tokens only admit from now on, and a removal locks the host out. The old token, invitations and bootstrap secret have ended: 'meshnet token' prints a new token";
     }
 
@@ -63,12 +63,12 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
         {
             SecretFile file = await SecretFile.ReadAsync(
                 context.Settings.Bootstrap ?? throw new FormatException("this host has no meshnet.bootstrap.secret-file: run the command on one that has"),
-                cancellation).ConfigureAwait(false);
+                cancellation);
             UseSecretFile use = file.Use ?? throw new FormatException("the secret file must hold the output of 'meshnet token generate', or a token that only admits");
-            InvitationRow[] before = await ListTokensAsync(cancellation).ConfigureAwait(false);
-            await presence.AskAsync<Acknowledged>(use with { Replaces = true }, cancellation).ConfigureAwait(false);
+            InvitationRow[] before = await ListTokensAsync(cancellation);
+            await presence.AskAsync<Acknowledged>(use with { Replaces = true }, cancellation);
             return $"{use.Token.Id} is the mesh's bootstrap secret now, and the former one is revoked: copy the secret file to the other hosts, which need no restart"
-                + await UnconfirmedAsync([.. before.Select(token => token.Id)], cancellation).ConfigureAwait(false);
+                + await UnconfirmedAsync([.. before.Select(token => token.Id)], cancellation);
         }
         catch (FormatException unusable)
         {
@@ -78,7 +78,7 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
 
     public async Task<string> AcceptSecretAsync(CancellationToken cancellation)
     {
-        await presence.AskAsync<Acknowledged>(new AcceptSecretFile(), cancellation).ConfigureAwait(false);
+        await presence.AskAsync<Acknowledged>(new AcceptSecretFile(), cancellation);
         return "accepted: the bootstrap secret stays valid, although the hosts removed so far had it";
     }
 
@@ -89,26 +89,25 @@ internal sealed class MeshTokens(DaemonContext context, MeshPresence presence) :
         long since = Stopwatch.GetTimestamp();
         while (true)
         {
-            KeyReport report = await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation)
-                .ConfigureAwait(false);
+            KeyReport report = await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation);
             Problem[] open = [.. report.Unconfirmed.Where(problem => ids.Contains(problem.Subject))];
             if (open.Length == 0 || Stopwatch.GetElapsedTime(since) > s_confirmationTimeout)
             {
                 return string.Concat(open.Select(problem => $"; {problem.Message}"));
             }
 
-            await Task.Delay(s_confirmationPoll, cancellation).ConfigureAwait(false);
+            await Task.Delay(s_confirmationPoll, cancellation);
         }
     }
 
     private async Task<string> LineAsync(IMeshRequest request, CancellationToken cancellation)
     {
         RunningMesh mesh = presence.Mesh();
-        JoinSecret secret = await presence.AskAsync<JoinSecret>(request, cancellation).ConfigureAwait(false);
-        MembershipView members = await presence.MembersAsync(cancellation).ConfigureAwait(false);
+        JoinSecret secret = await presence.AskAsync<JoinSecret>(request, cancellation);
+        MembershipView members = await presence.MembersAsync(cancellation);
         return JoinAdvice.TokenLine(new JoinToken(mesh.Identity.Node.Cluster, secret.Secret).Print(), members, mesh.Contact, context.Settings.GossipPort);
     }
 
     private async Task<AdmissionReport?> AdmissionAsync(CancellationToken cancellation) =>
-        (await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation).ConfigureAwait(false)).Admission;
+        (await presence.AskAsync<KeyReport>(GetKeyReport.Instance, cancellation)).Admission;
 }

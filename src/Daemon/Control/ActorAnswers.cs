@@ -50,7 +50,7 @@ public sealed record ActorAnswers(ImmutableArray<object> Answers, ImmutableSorte
         IEnumerable<Task<object?>> pending =
             from asked in s_questions.Concat(features.Select(feature => feature.Question).OfType<StatusQuestion>())
             select inquiry.AskAsync<object>(asked.Whom, asked.Actor(parts), asked.Question);
-        object?[] answers = await Task.WhenAll(pending).ConfigureAwait(false);
+        object?[] answers = await Task.WhenAll(pending);
         return new([.. answers.OfType<object>()], parts.Repairs.ByPart, inquiry.Missing);
     }
 

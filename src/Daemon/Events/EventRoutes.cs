@@ -92,9 +92,9 @@ public static class EventRoutes
             while (true)
             {
                 string text = events.IsEmpty ? $"id: {last}\n\n" : string.Concat(events.Select(row => $"id: {row.Number}\n{Show(row)}"));
-                await WriteAsync(context, text, end).ConfigureAwait(false);
+                await WriteAsync(context, text, end);
                 last = events.IsEmpty ? last : events[^1].Number;
-                await journal.WaitAsync(last, HeartbeatInterval, end).ConfigureAwait(false);
+                await journal.WaitAsync(last, HeartbeatInterval, end);
                 events = journal.After(last);
             }
         });
@@ -102,10 +102,10 @@ public static class EventRoutes
 
     private static Task FollowAllAsync(HttpContext context, Func<CancellationToken, IAsyncEnumerable<ImmutableArray<EventRow>>> read) => StreamAsync(context, async end =>
     {
-        await foreach (ImmutableArray<EventRow> events in read(end).ConfigureAwait(false))
+        await foreach (ImmutableArray<EventRow> events in read(end))
         {
             // Keep-alive: an SSE comment, which clients ignore.
-            await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end).ConfigureAwait(false);
+            await WriteAsync(context, events.IsEmpty ? ":\n\n" : string.Concat(events.Select(Show)), end);
         }
     });
 
@@ -120,7 +120,7 @@ public static class EventRoutes
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         try
         {
-            await produce(end.Token).ConfigureAwait(false);
+            await produce(end.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
@@ -130,7 +130,7 @@ public static class EventRoutes
 
     private static async Task WriteAsync(HttpContext context, string text, CancellationToken cancellation)
     {
-        await context.Response.WriteAsync(text, cancellation).ConfigureAwait(false);
-        await context.Response.Body.FlushAsync(cancellation).ConfigureAwait(false);
+        await context.Response.WriteAsync(text, cancellation);
+        await context.Response.Body.FlushAsync(cancellation);
     }
 }

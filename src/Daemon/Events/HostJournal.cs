@@ -40,13 +40,13 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     /// <summary>Waits for a batch or the next poll, and returns the new events. Adds one event when the host stops responding, and another once it has caught up.</summary>
     public async Task<ImmutableArray<EventRow>> NextAsync(CancellationToken cancellation)
     {
-        JournalBatch? batch = await ReceiveAsync(cancellation).ConfigureAwait(false);
+        JournalBatch? batch = await ReceiveAsync(cancellation);
         if (batch is not null && !_isSilent && _last is { } last && batch.After <= last)
         {
             return Take(batch, last);
         }
 
-        ImmutableArray<EventRow> events = await PollAsync(cancellation).ConfigureAwait(false);
+        ImmutableArray<EventRow> events = await PollAsync(cancellation);
         // If the journal has nothing since the start, all that preceded the batch is older.
         _last ??= _isSilent ? null : batch?.After;
         _pollDue = Clock + (batch is null || _isSilent ? PollInterval : HeartbeatTimeout);
@@ -66,7 +66,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
         due.CancelAfter(left > TimeSpan.Zero ? left : TimeSpan.Zero);
         try
         {
-            return await _batches.Reader.ReadAsync(due.Token).ConfigureAwait(false);
+            return await _batches.Reader.ReadAsync(due.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -90,7 +90,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     private async Task<ImmutableArray<EventRow>> PollAsync(CancellationToken cancellation)
     {
         string start = _last is { } last ? string.Create(CultureInfo.InvariantCulture, $"after={last}") : $"since={age()}";
-        HostResult result = await AskAsync(HostQuestion.Get($"/meshnet/events?{start}"), cancellation).ConfigureAwait(false);
+        HostResult result = await AskAsync(HostQuestion.Get($"/meshnet/events?{start}"), cancellation);
         bool wasSilent = _isSilent;
         _isSilent = result.Answer is not { Status: (int)HttpStatusCode.OK };
         if (_isSilent)
@@ -112,7 +112,7 @@ internal sealed class HostJournal(IMeshHosts hosts, Member host, Func<string> ag
     {
         try
         {
-            return await hosts.AskAsync(host.Id.ToString(), question, Timeout, cancellation).ConfigureAwait(false);
+            return await hosts.AskAsync(host.Id.ToString(), question, Timeout, cancellation);
         }
         catch (ControlException gone) when (gone.Status == (int)HttpStatusCode.NotFound)
         {

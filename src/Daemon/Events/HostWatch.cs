@@ -29,8 +29,8 @@ public sealed class HostWatch : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _polling.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _polling;
         _stop.Dispose();
     }
 
@@ -40,8 +40,8 @@ public sealed class HostWatch : IAsyncDisposable
         {
             while (true)
             {
-                await Task.Delay(interval, _stop.Token).ConfigureAwait(false);
-                await TryPollAsync().ConfigureAwait(false);
+                await Task.Delay(interval, _stop.Token);
+                await TryPollAsync();
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -55,7 +55,7 @@ public sealed class HostWatch : IAsyncDisposable
     {
         try
         {
-            await PollAsync().ConfigureAwait(false);
+            await PollAsync();
         }
         catch (Exception failure) when (!_stop.IsCancellationRequested)
         {
@@ -65,16 +65,16 @@ public sealed class HostWatch : IAsyncDisposable
 
     private async Task PollAsync()
     {
-        Figures figures = await _control.FiguresAsync(_stop.Token).ConfigureAwait(false);
+        Figures figures = await _control.FiguresAsync(_stop.Token);
         StatusReport status = figures.Status;
-        EpochReport? epoch = status.NodeId.Length > 0 ? await EpochAsync().ConfigureAwait(false) : null;
+        EpochReport? epoch = status.NodeId.Length > 0 ? await EpochAsync() : null;
         _system.EventStream.Publish(new HostSnapshot(figures.Problems, epoch)
         {
             IsAnswered = figures.Told is null or { Missing.IsEmpty: true },
         });
         if (figures.Told?.Gossip?.Standing.IsRejoinDue == true)
         {
-            await RejoinAsync().ConfigureAwait(false);
+            await RejoinAsync();
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class HostWatch : IAsyncDisposable
         try
         {
             _system.Log.Warning("this host's state is a copy, so it joins its mesh under a new id");
-            await _control.RejoinAsync(RejoinKind.Automatic, _stop.Token).ConfigureAwait(false);
+            await _control.RejoinAsync(RejoinKind.Automatic, _stop.Token);
         }
         catch (ControlException failed)
         {
@@ -95,7 +95,7 @@ public sealed class HostWatch : IAsyncDisposable
     {
         try
         {
-            return await _control.AskAsync<EpochReport>(GetEpoch.Instance, _stop.Token).ConfigureAwait(false);
+            return await _control.AskAsync<EpochReport>(GetEpoch.Instance, _stop.Token);
         }
         catch (ControlException refused)
         {

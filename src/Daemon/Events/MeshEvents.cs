@@ -25,9 +25,9 @@ internal sealed class MeshEvents(IMeshControl control)
         long began = Stopwatch.GetTimestamp();
         TimeSpan before = since is null ? TimeSpan.Zero : control.Events.Age(since);
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await ReadMembersAsync(Age, end.Token).ConfigureAwait(false);
+        await ReadMembersAsync(Age, end.Token);
         using IDisposable watching = control.Hosts.WatchEvents(batch => _journals.GetValueOrDefault(batch.Host)?.Offer(batch));
-        ImmutableArray<EventRow>[] first = await Task.WhenAll(_members.Select(host => _journals[host].NextAsync(end.Token))).ConfigureAwait(false);
+        ImmutableArray<EventRow>[] first = await Task.WhenAll(_members.Select(host => _journals[host].NextAsync(end.Token)));
         yield return [.. first.SelectMany(events => events).OrderBy(row => row.Time)];
         try
         {
@@ -39,9 +39,9 @@ internal sealed class MeshEvents(IMeshControl control)
                     Read(host, end.Token);
                 }
 
-                while (await Task.WhenAny([tick, .. _reading.Values]).ConfigureAwait(false) is Task<ImmutableArray<EventRow>> done)
+                while (await Task.WhenAny([tick, .. _reading.Values]) is Task<ImmutableArray<EventRow>> done)
                 {
-                    ImmutableArray<EventRow> events = await done.ConfigureAwait(false);
+                    ImmutableArray<EventRow> events = await done;
                     NodeId host = _reading.First(reading => reading.Value == done).Key;
                     _reading.Remove(host);
                     Read(host, end.Token);
@@ -51,15 +51,15 @@ internal sealed class MeshEvents(IMeshControl control)
                     }
                 }
 
-                await tick.ConfigureAwait(false);
-                await ReadMembersAsync(Age, end.Token).ConfigureAwait(false);
+                await tick;
+                await ReadMembersAsync(Age, end.Token);
                 yield return [];
             }
         }
         finally
         {
             // The stream has ended with the first failure. The other hosts' reads fail for the same reason, or are cancelled here.
-            await end.CancelAsync().ConfigureAwait(false);
+            await end.CancelAsync();
             await Task.WhenAll(_reading.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -76,7 +76,7 @@ internal sealed class MeshEvents(IMeshControl control)
 
     private async Task ReadMembersAsync(Func<string> age, CancellationToken cancellation)
     {
-        MembershipView view = await control.MembersAsync(cancellation).ConfigureAwait(false);
+        MembershipView view = await control.MembersAsync(cancellation);
         _members = [.. view.Members.Values.Where(member => member.Status != MemberStatus.Left).Select(member => member.Id)];
         foreach (NodeId host in _members.Where(host => !_journals.ContainsKey(host)))
         {

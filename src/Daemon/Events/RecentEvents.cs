@@ -34,8 +34,8 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
             long seen = 0;
             for (Task changed = run.Started; ;)
             {
-                Task first = await Task.WhenAny(changed, run.Following).WaitAsync(cancellation).ConfigureAwait(false);
-                await first.ConfigureAwait(false);
+                Task first = await Task.WhenAny(changed, run.Following).WaitAsync(cancellation);
+                await first;
                 ImmutableArray<EventRow> news;
                 lock (_gate)
                 {
@@ -86,8 +86,8 @@ internal sealed class RecentEvents(IMeshControl control) : IDisposable
         try
         {
             SharedEvents shared = new();
-            string since = (await control.MembersAsync(stop).ConfigureAwait(false)).Members.Count <= HostsOfADayMax ? "1d" : "1h";
-            await foreach (ImmutableArray<EventRow> events in new MeshEvents(control).ReadAsync(since, stop).ConfigureAwait(false))
+            string since = (await control.MembersAsync(stop)).Members.Count <= HostsOfADayMax ? "1d" : "1h";
+            await foreach (ImmutableArray<EventRow> events in new MeshEvents(control).ReadAsync(since, stop))
             {
                 if (!Add(run, [.. events.Where(shared.IsNews)]))
                 {

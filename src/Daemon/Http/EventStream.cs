@@ -42,20 +42,20 @@ public sealed class EventStream<T>(TimeSpan keepAlive)
         CancellationToken stop = context.RequestAborted;
         response.ContentType = EventRequests.StreamType;
         response.Headers.CacheControl = "no-store";
-        await response.Body.FlushAsync(stop).ConfigureAwait(false);
+        await response.Body.FlushAsync(stop);
         Task<bool> more = _queue.Reader.WaitToReadAsync(stop).AsTask();
         while (true)
         {
             try
             {
-                if (!await more.WaitAsync(keepAlive, stop).ConfigureAwait(false))
+                if (!await more.WaitAsync(keepAlive, stop))
                 {
                     return;
                 }
             }
             catch (TimeoutException)
             {
-                await response.WriteAsync(":\n\n", stop).ConfigureAwait(false);
+                await response.WriteAsync(":\n\n", stop);
                 continue;
             }
 
@@ -63,7 +63,7 @@ public sealed class EventStream<T>(TimeSpan keepAlive)
             {
                 foreach (StreamedEvent happened in show(item))
                 {
-                    await response.WriteAsync($"event: {happened.Type}\ndata: {happened.Data}\n\n", stop).ConfigureAwait(false);
+                    await response.WriteAsync($"event: {happened.Type}\ndata: {happened.Data}\n\n", stop);
                 }
             }
 

@@ -24,7 +24,7 @@ public static class JsonRoutes
                 throw ControlException.BadRequest($"{context.Request.Path} takes no parameter '{unknown}'");
             }
 
-            await WriteAsync(context, await work(context).ConfigureAwait(false), type).ConfigureAwait(false);
+            await WriteAsync(context, await work(context), type);
         };
         return routes.MapGet(path, handler).Returns<T>();
     }
@@ -35,9 +35,9 @@ public static class JsonRoutes
     {
         RequestDelegate handler = async context =>
         {
-            T body = await ReadAsync(context, type).ConfigureAwait(false);
-            Answer answer = new(await work(body, context.RequestAborted).ConfigureAwait(false));
-            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
+            T body = await ReadAsync(context, type);
+            Answer answer = new(await work(body, context.RequestAborted));
+            await WriteAsync(context, answer, ModelJson.Default.Answer);
         };
         return routes.MapPost(path, handler).Returns<Answer>().WithMetadata(new RouteBody(typeof(T), example));
     }
@@ -53,7 +53,7 @@ public static class JsonRoutes
                 throw ControlException.BadRequest($"{context.Request.Path} takes no body");
             }
 
-            await WriteAsync(context, new Answer(await work(context.RequestAborted).ConfigureAwait(false)), ModelJson.Default.Answer).ConfigureAwait(false);
+            await WriteAsync(context, new Answer(await work(context.RequestAborted)), ModelJson.Default.Answer);
         };
         return routes.MapPost(path, handler).Returns<Answer>();
     }
@@ -64,8 +64,8 @@ public static class JsonRoutes
     {
         RequestDelegate handler = async context =>
         {
-            Answer answer = new(await work(Value(context, "name"), context.RequestAborted).ConfigureAwait(false));
-            await WriteAsync(context, answer, ModelJson.Default.Answer).ConfigureAwait(false);
+            Answer answer = new(await work(Value(context, "name"), context.RequestAborted));
+            await WriteAsync(context, answer, ModelJson.Default.Answer);
         };
         return routes.MapDelete(path, handler).Returns<Answer>();
     }
@@ -85,7 +85,7 @@ public static class JsonRoutes
 
         try
         {
-            return await JsonSerializer.DeserializeAsync(request.Body, type, context.RequestAborted).ConfigureAwait(false)
+            return await JsonSerializer.DeserializeAsync(request.Body, type, context.RequestAborted)
                 ?? throw ControlException.BadRequest("the body is null: send a JSON object");
         }
         catch (JsonException error)

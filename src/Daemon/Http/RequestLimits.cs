@@ -33,10 +33,10 @@ internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IA
 
     public async ValueTask DisposeAsync()
     {
-        await _streams.DisposeAsync().ConfigureAwait(false);
+        await _streams.DisposeAsync();
         foreach (TokenBucketRateLimiter client in _clients)
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await client.DisposeAsync();
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IA
 
         if (context.GetEndpoint()?.Metadata.GetMetadata<StreamMark>() is null)
         {
-            await next(context).ConfigureAwait(false);
+            await next(context);
             return;
         }
 
@@ -60,7 +60,7 @@ internal sealed class RequestLimits(int? requestsPerSecond, int streamsMax) : IA
                 StatusCodes.Status503ServiceUnavailable, $"the limit of {streamsMax} open streams is reached: close one, or raise meshnet.management.streams-max");
         }
 
-        await next(context).ConfigureAwait(false);
+        await next(context);
     }
 
     private void Count(HttpContext context, TokenBucketRateLimiter client)

@@ -12,7 +12,7 @@ public sealed class SharedAnswers<T>(TimeSpan timeToLive) : IDisposable
     /// <param name="find">Computes the result. A failure is not cached, so the next caller retries.</param>
     public async Task<T> GetAsync(string question, Func<Task<T>> find, CancellationToken cancellation)
     {
-        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
+        await _turn.WaitAsync(cancellation);
         try
         {
             foreach (string old in _cache.Where(known => Stopwatch.GetElapsedTime(known.Value.FoundAt) >= timeToLive).Select(known => known.Key).ToArray())
@@ -22,7 +22,7 @@ public sealed class SharedAnswers<T>(TimeSpan timeToLive) : IDisposable
 
             if (!_cache.TryGetValue(question, out (T Answer, long FoundAt) found))
             {
-                found = (await find().ConfigureAwait(false), Stopwatch.GetTimestamp());
+                found = (await find(), Stopwatch.GetTimestamp());
                 _cache[question] = found;
             }
 

@@ -138,7 +138,7 @@ public sealed class EventJournal : IEventJournal
 
         try
         {
-            await grown.WaitAsync(timeout, _clock, cancellation).ConfigureAwait(false);
+            await grown.WaitAsync(timeout, _clock, cancellation);
         }
         catch (TimeoutException)
         {

@@ -31,11 +31,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     /// <returns>The <see cref="UnderlayLink.ChoiceNote"/>.</returns>
     public async Task<string> FoundAsync(string advertise, string external, CancellationToken interrupted)
     {
-        await RefuseInsideAsync(interrupted).ConfigureAwait(false);
-        await UseExternalAsync(external, interrupted).ConfigureAwait(false);
+        await RefuseInsideAsync(interrupted);
+        await UseExternalAsync(external, interrupted);
         UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact: null);
-        ClusterSecret? secret = await BootstrapSecretAsync(interrupted).ConfigureAwait(false);
-        await BecomeAsync(NewToken(secret), advertise, underlay, contact: null, interrupted).ConfigureAwait(false);
+        ClusterSecret? secret = await BootstrapSecretAsync(interrupted);
+        await BecomeAsync(NewToken(secret), advertise, underlay, contact: null, interrupted);
         return underlay.ChoiceNote;
     }
 
@@ -43,9 +43,9 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     /// <param name="route">A seed's address, whose route decides which address this host advertises.</param>
     public async Task FoundAsync(ClusterSecret secret, IPAddress? route, CancellationToken interrupted)
     {
-        await RefuseInsideAsync(interrupted).ConfigureAwait(false);
-        await UseExternalAsync("", interrupted).ConfigureAwait(false);
-        await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), contact: null, interrupted).ConfigureAwait(false);
+        await RefuseInsideAsync(interrupted);
+        await UseExternalAsync("", interrupted);
+        await BecomeAsync(NewToken(secret), "", context.Adapters.FindUnderlay("", route), contact: null, interrupted);
     }
 
     /// <returns>This host's former id, if it was still stored; else empty. Null if it is a member already.</returns>
@@ -54,14 +54,14 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         bool needsToken = command.Token.Length > 0 || presence.Inside is null;
         (JoinToken? token, Invitation? invitation) = needsToken ? ParseCredential(command.Token) : default;
         ImmutableArray<SeedName> names = JoinContacts.Parse(command.Address);
-        if (presence.Inside is { } mesh && await presence.StandingAsync(interrupted).ConfigureAwait(false) is { IsOut: false } standing)
+        if (presence.Inside is { } mesh && await presence.StandingAsync(interrupted) is { IsOut: false } standing)
         {
             if (!standing.IsRetired && (!needsToken || mesh.Identity.Node.Cluster == (token?.Cluster ?? invitation!.Cluster)))
             {
                 return null;
             }
 
-            await RefuseInsideAsync(interrupted).ConfigureAwait(false);
+            await RefuseInsideAsync(interrupted);
         }
 
         if (!needsToken)
@@ -71,22 +71,22 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
                 + "paste the line that 'meshnet token' prints on a host of the mesh");
         }
 
-        await UseExternalAsync(command.AdvertiseExternal, interrupted).ConfigureAwait(false);
+        await UseExternalAsync(command.AdvertiseExternal, interrupted);
         if (token is not null)
         {
-            IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted).ConfigureAwait(false);
+            IPEndPoint[] contacts = await JoinContacts.ChooseAsync(context, names, interrupted);
             return AdmissionToken.Find(token.Secret) is { } admission
-                ? await JoinAdmittedAsync(token.Cluster, admission, contacts, command.Advertise, interrupted).ConfigureAwait(false)
-                : await JoinAnyAsync(token, contacts, command.Advertise, interrupted).ConfigureAwait(false);
+                ? await JoinAdmittedAsync(token.Cluster, admission, contacts, command.Advertise, interrupted)
+                : await JoinAnyAsync(token, contacts, command.Advertise, interrupted);
         }
 
         // A wrong --advertise must fail before it costs a use.
         context.Adapters.FindUnderlay(command.Advertise, invitation!.Issuer.Address);
-        ResolvedSeeds others = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, interrupted).ConfigureAwait(false);
-        (JoinToken redeemed, IPEndPoint issuer) = await _redeemer.RedeemAsync(invitation, others.Addresses, interrupted).ConfigureAwait(false);
-        string former = await JoinAnyAsync(redeemed, [issuer], command.Advertise, interrupted).ConfigureAwait(false);
+        ResolvedSeeds others = await ResolvedSeeds.OfAsync(names, context.Settings.GossipPort, interrupted);
+        (JoinToken redeemed, IPEndPoint issuer) = await _redeemer.RedeemAsync(invitation, others.Addresses, interrupted);
+        string former = await JoinAnyAsync(redeemed, [issuer], command.Advertise, interrupted);
         _redeemer.Forget();
-        await NoteAdmissionAsync(invitation.Id, [invitation.Issuer, issuer]).ConfigureAwait(false);
+        await NoteAdmissionAsync(invitation.Id, [invitation.Issuer, issuer]);
         return former;
     }
 
@@ -95,19 +95,19 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         long began = Stopwatch.GetTimestamp();
         IPEndPoint own = context.Adapters.FindUnderlay(advertise, contacts[0].Address).Address;
-        (JoinToken key, IPEndPoint member) = await RedeemAsync().ConfigureAwait(false);
+        (JoinToken key, IPEndPoint member) = await RedeemAsync();
         while (true)
         {
             try
             {
-                string former = await JoinAnyAsync(key, [.. contacts.Prepend(member).Distinct()], advertise, interrupted).ConfigureAwait(false);
-                await NoteAdmissionAsync(token.Id, []).ConfigureAwait(false);
+                string former = await JoinAnyAsync(key, [.. contacts.Prepend(member).Distinct()], advertise, interrupted);
+                await NoteAdmissionAsync(token.Id, []);
                 return former;
             }
             catch (ControlException failed) when (failed.Code is RefusalCode.JoinFailed or RefusalCode.Timeout && Stopwatch.GetElapsedTime(began) < s_furtherContacts)
             {
                 JoinToken tried = key;
-                (key, member) = await RedeemAsync().ConfigureAwait(false);
+                (key, member) = await RedeemAsync();
                 if (key == tried)
                 {
                     throw;
@@ -119,11 +119,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         {
             try
             {
-                return await _redeemer.RedeemAsync(mesh, token, contacts, interrupted).ConfigureAwait(false);
+                return await _redeemer.RedeemAsync(mesh, token, contacts, interrupted);
             }
             catch (ControlException silent) when (silent.Code == RefusalCode.HostUnreachable)
             {
-                SocketError tcp = await context.Adapters.Diagnostics.ConnectAsync(contacts[0], interrupted).ConfigureAwait(false);
+                SocketError tcp = await context.Adapters.Diagnostics.ConnectAsync(contacts[0], interrupted);
                 string doubt = tcp != SocketError.Success ? ""
                     : ". If UDP is open, the token is outdated or of another mesh: run 'meshnet token' there for the current one";
                 throw ControlException.Conflict($"{silent.Message}. {JoinFailure.Explain(contacts[0], own, tcp)}{doubt}", RefusalCode.JoinFailed);
@@ -137,11 +137,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         try
         {
-            if ((await presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false)).Admission is not null)
+            if ((await presence.AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None)).Admission is not null)
             {
-                MembershipView members = await presence.MembersAsync(CancellationToken.None).ConfigureAwait(false);
+                MembershipView members = await presence.MembersAsync(CancellationToken.None);
                 Member? by = members.Members.Values.FirstOrDefault(member => member.Status == MemberStatus.Alive && member.Id != members.Self && issuer.Contains(member.Address));
-                await presence.AskAsync<Acknowledged>(new NoteAdmission(id, by?.Id), CancellationToken.None).ConfigureAwait(false);
+                await presence.AskAsync<Acknowledged>(new NoteAdmission(id, by?.Id), CancellationToken.None);
             }
         }
         catch (ControlException late)
@@ -158,11 +158,11 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         {
             IPEndPoint contact = contacts[next];
             UnderlayLink underlay = context.Adapters.FindUnderlay(advertise, contact.Address);
-            former += await ForgetIfOutAsync(interrupted).ConfigureAwait(false);
-            await RefuseInsideAsync(interrupted).ConfigureAwait(false);
+            former += await ForgetIfOutAsync(interrupted);
+            await RefuseInsideAsync(interrupted);
             try
             {
-                await BecomeAsync(token, advertise, underlay, contact, interrupted).ConfigureAwait(false);
+                await BecomeAsync(token, advertise, underlay, contact, interrupted);
                 return former;
             }
             catch (ControlException failed) when (next + 1 < contacts.Length && Stopwatch.GetElapsedTime(began) < s_furtherContacts && !interrupted.IsCancellationRequested)
@@ -174,7 +174,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
     private async Task UseExternalAsync(string flag, CancellationToken cancellation)
     {
-        ExternalAddress? external = await ExternalAddress.ChooseAsync(flag, context.Settings.AdvertiseExternal, cancellation).ConfigureAwait(false);
+        ExternalAddress? external = await ExternalAddress.ChooseAsync(flag, context.Settings.AdvertiseExternal, cancellation);
         context.Adapters.UseExternal(external?.Address);
         _externalFlag = flag.Length > 0 ? external : null;
     }
@@ -183,7 +183,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         if (presence.Inside is { Identity.Node: { } node })
         {
-            string advice = (await presence.StandingAsync(cancellation).ConfigureAwait(false)).AdviceToExit;
+            string advice = (await presence.StandingAsync(cancellation)).AdviceToExit;
             throw ControlException.Conflict(
                 $"this host is already in mesh {node.Cluster} as {node.Name}: {advice}", RefusalCode.AlreadyInMesh);
         }
@@ -193,12 +193,12 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     private async Task<string> ForgetIfOutAsync(CancellationToken cancellation)
     {
         if (presence.Inside is not { } mesh
-            || await presence.StandingAsync(cancellation).ConfigureAwait(false) is not { IsOut: true } standing)
+            || await presence.StandingAsync(cancellation) is not { IsOut: true } standing)
         {
             return "";
         }
 
-        await presence.RunAsync(new ForgetProcedure(presence.Life, standing.Phase), cancellation).ConfigureAwait(false);
+        await presence.RunAsync(new ForgetProcedure(presence.Life, standing.Phase), cancellation);
         return mesh.Identity.Node.Id.ToString();
     }
 
@@ -211,7 +211,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
         ProcedureRunner runner = new(context, presence) { CreateIdentity = Create };
         try
         {
-            await runner.RunAsync(entry, interrupted).ConfigureAwait(false);
+            await runner.RunAsync(entry, interrupted);
         }
         catch (Exception error)
         {
@@ -243,7 +243,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
     {
         try
         {
-            return context.Settings.Bootstrap is { } bootstrap ? (await SecretFile.ReadAsync(bootstrap, cancellation).ConfigureAwait(false)).Shared : null;
+            return context.Settings.Bootstrap is { } bootstrap ? (await SecretFile.ReadAsync(bootstrap, cancellation)).Shared : null;
         }
         catch (FormatException unusable)
         {

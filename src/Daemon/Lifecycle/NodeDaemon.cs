@@ -67,12 +67,12 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public async Task ResumeAsync()
     {
         ResumeProcedure resume = new(_presence.Life, _context.Store.Read);
-        await _presence.RunAsync(resume, _ending.Token).ConfigureAwait(false);
+        await _presence.RunAsync(resume, _ending.Token);
         _invitations.Load();
         _bootstrap = _context.Settings.Bootstrap is { } settings ? new(_context, settings, _presence, this, _removal) : null;
     }
 
-    public async Task<StatusReport> StatusAsync(CancellationToken cancellation) => (await FiguresAsync(cancellation).ConfigureAwait(false)).Status;
+    public async Task<StatusReport> StatusAsync(CancellationToken cancellation) => (await FiguresAsync(cancellation)).Status;
 
     public async Task<Figures> FiguresAsync(CancellationToken cancellation)
     {
@@ -82,24 +82,23 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         (RunningMesh? inside, bool isRestarting) = (_presence.Inside, _presence.IsRestarting);
         if (inside is { } mesh)
         {
-            answers = await ActorAnswers.GatherAsync(mesh.Parts, Features, _context.Times.Status, cancellation)
-                .ConfigureAwait(false);
+            answers = await ActorAnswers.GatherAsync(mesh.Parts, Features, _context.Times.Status, cancellation);
             if (_presence.Inside != mesh)
             {
                 // Those actors were stopped, and are not stuck.
-                return await FiguresAsync(cancellation).ConfigureAwait(false);
+                return await FiguresAsync(cancellation);
             }
 
             report = StatusReporter.Report(mesh, _presence.Life, Features, answers);
         }
         else
         {
-            report = StatusReporter.ReportOutside(await _context.Adapters.Diagnostics.DescribeEngineAsync(cancellation).ConfigureAwait(false));
+            report = StatusReporter.ReportOutside(await _context.Adapters.Diagnostics.DescribeEngineAsync(cancellation));
             report = isRestarting ? report with { State = HostState.Joining } : report;
         }
 
         report = _services.OfType<IStatusSource>().Aggregate(report, (status, source) => source.AddTo(status));
-        AdminStatus? admin = asked is null ? null : await asked.ConfigureAwait(false);
+        AdminStatus? admin = asked is null ? null : await asked;
         ImmutableArray<Problem> shown = _health.Run(answers, isRestarting);
         return new(answers, admin, report.With(shown) with { Admin = admin?.ToString() })
         {
@@ -109,8 +108,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public Task<string> InitAsync(InitRequest request, CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
-        string note = await _entry.FoundAsync(request.Advertise, request.AdvertiseExternal, interrupted).ConfigureAwait(false);
-        string line = await JoinLineAsync(CancellationToken.None).ConfigureAwait(false);
+        string note = await _entry.FoundAsync(request.Advertise, request.AdvertiseExternal, interrupted);
+        string line = await JoinLineAsync(CancellationToken.None);
         return string.Join("\n# ", JoinAdvice.External(_presence.Mesh(), _context.Settings).Prepend(note).Where(text => text.Length > 0).Prepend(line));
     }, cancellation);
 
@@ -118,25 +117,25 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     private async Task<string> JoinNowAsync(JoinCommand command, CancellationToken interrupted)
     {
-        if (await _entry.JoinAsync(command, interrupted).ConfigureAwait(false) is not { } former)
+        if (await _entry.JoinAsync(command, interrupted) is not { } former)
         {
-            return await JoinContacts.AlsoTryAsync(_context, _presence, command, interrupted).ConfigureAwait(false)
-                ?? await JoinNowAsync(command, interrupted).ConfigureAwait(false);
+            return await JoinContacts.AlsoTryAsync(_context, _presence, command, interrupted)
+                ?? await JoinNowAsync(command, interrupted);
         }
 
         JoinContacts.Remember(_presence, command.Address, _context.System.Log);
         ImmutableArray<string> replaced = [.. new[] { command.Replace, former }.Where(node => node.Length > 0)];
-        string joined = await JoinedAsync(isReplacing: !replaced.IsEmpty).ConfigureAwait(false);
-        string result = replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted).ConfigureAwait(false)}";
-        return string.Join('\n', (await JoinNotesAsync().ConfigureAwait(false)).Concat(JoinAdvice.External(_presence.Mesh(), _context.Settings)).Prepend(result));
+        string joined = await JoinedAsync(isReplacing: !replaced.IsEmpty);
+        string result = replaced.IsEmpty ? joined : $"{joined}; {await _removal.ReplaceAsync(replaced, interrupted)}";
+        return string.Join('\n', (await JoinNotesAsync()).Concat(JoinAdvice.External(_presence.Mesh(), _context.Settings)).Prepend(result));
     }
 
     private async Task<IEnumerable<string>> JoinNotesAsync()
     {
         try
         {
-            MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
-            IEnumerable<string> privacy = await new PathEncryptor(_presence).JoinNotesAsync(_context.Times.Paths).ConfigureAwait(false);
+            MembershipView members = await MembersAsync(CancellationToken.None);
+            IEnumerable<string> privacy = await new PathEncryptor(_presence).JoinNotesAsync(_context.Times.Paths);
             if (!JoinAdvice.HasOutboundOnly(members))
             {
                 return privacy;
@@ -149,8 +148,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
                 await announced.Task.WaitAsync(_context.Times.Status).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            PathAnswers paths = await KnownPathsAsync(CancellationToken.None).ConfigureAwait(false);
-            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None).ConfigureAwait(false), paths.Status?.PublicAddress).Concat(privacy);
+            PathAnswers paths = await KnownPathsAsync(CancellationToken.None);
+            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None), paths.Status?.PublicAddress).Concat(privacy);
         }
         catch (ControlException late)
         {
@@ -164,8 +163,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         try
         {
-            MembershipView members = await MembersAsync(CancellationToken.None).ConfigureAwait(false);
-            KeyReport keys = await AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None).ConfigureAwait(false);
+            MembershipView members = await MembersAsync(CancellationToken.None);
+            KeyReport keys = await AskAsync<KeyReport>(GetKeyReport.Instance, CancellationToken.None);
             // Record the join here: hosts that have just joined themselves record no event for it.
             _context.Events.Add([MemberEvents.Joined(members.Members[members.Self], keys.Admission?.Hosts.GetValueOrDefault(members.Self))]);
             IEnumerable<Problem> silent = isReplacing ? [] : MemberProblems.OfSilent(members);
@@ -186,14 +185,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         NodeId next = new(new CryptoRandom().NextUInt128());
         RejoinProcedure rejoin = new(_presence.Life, _context.Store.Read, _context.Times, next, kind);
-        await _presence.RunAsync(rejoin, interrupted).ConfigureAwait(false);
+        await _presence.RunAsync(rejoin, interrupted);
         return rejoin.Result;
     }, cancellation);
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
-        MeshView view = await ViewAsync(interrupted).ConfigureAwait(false);
-        await _presence.RunAsync(new LeaveProcedure(_presence.Life, _context.Times), interrupted).ConfigureAwait(false);
+        MeshView view = await ViewAsync(interrupted);
+        await _presence.RunAsync(new LeaveProcedure(_presence.Life, _context.Times), interrupted);
         _context.System.Log.Info("this host has left its mesh");
         string[] kept =
             [.. view.Networks.Values.Where(one => view.Bindings.ContainsValue(one.Id)).Select(one => one.Record.Name)];
@@ -210,7 +209,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public async Task<string> RestartAdminAsync(CancellationToken cancellation)
     {
-        await _presence.Admin().RestartAsync(_context.Times.Status, cancellation).ConfigureAwait(false);
+        await _presence.Admin().RestartAsync(_context.Times.Status, cancellation);
         return "the admin system is restarting: 'meshnet status' shows when it has rejoined the other hosts";
     }
 
@@ -218,7 +217,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     public async Task<string> RotateTunnelKeyAsync(CancellationToken cancellation)
     {
-        KeyReport report = await AskAsync<KeyReport>(GetKeyReport.Instance, cancellation).ConfigureAwait(false);
+        KeyReport report = await AskAsync<KeyReport>(GetKeyReport.Instance, cancellation);
         if (report.Hosts.FirstOrDefault(host => !host.Reachable) is { } away)
         {
             throw ControlException.Conflict(
@@ -227,7 +226,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         }
 
         WireGuardKey key = await _presence.Mesh().Parts.Of<PathsActor>()
-            .AskAsync<WireGuardKey>("the WireGuard tunnel actor", new RotateTunnelKey(), _context.Times.Answer, cancellation).ConfigureAwait(false);
+            .AskAsync<WireGuardKey>("the WireGuard tunnel actor", new RotateTunnelKey(), _context.Times.Answer, cancellation);
         return $"this host's tunnel has the new public key {key}";
     }
 
@@ -246,13 +245,13 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public Task<PortReports> PathsAsync(CancellationToken cancellation) => TryPathsAsync(_ => true, cancellation);
 
     public async Task<PingRow[]> PingsAsync(CancellationToken cancellation) => await Prober().PingAllAsync(
-        await ViewAsync(cancellation).ConfigureAwait(false), await MembersAsync(cancellation).ConfigureAwait(false), _presence.Mesh().Underlay, cancellation).ConfigureAwait(false);
+        await ViewAsync(cancellation), await MembersAsync(cancellation), _presence.Mesh().Underlay, cancellation);
 
     public async Task<TraceHalf> TraceAsync(string from, string to, CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await ViewAsync(cancellation);
         TracePath path = TracePath.Of(view, TraceSearch.Find(view, from, to), _context.Settings.Driver.IsPolicyDryRun);
-        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Prober(), cancellation).ConfigureAwait(false);
+        TraceHalf half = await _context.Adapters.Diagnostics.TraceAsync(path, Prober(), cancellation);
         if (half.Client is { } client)
         {
             half = half with { Client = client with { EdgePorts = [.. Protocol.Edges.EdgeMembers.ClientPorts(view)] } };
@@ -263,15 +262,15 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             return half;
         }
 
-        MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
+        MembershipView members = await MembersAsync(cancellation);
         if (members.Members.TryGetValue(path.PeerNode, out Member? peer))
         {
-            underlay = underlay with { Path = (await KnownPathsAsync(cancellation).ConfigureAwait(false)).To(view, members, peer) };
+            underlay = underlay with { Path = (await KnownPathsAsync(cancellation)).To(view, members, peer) };
         }
 
         if (half.Probe is { Small.Milliseconds: null } && !underlay.IsTunnelled)
         {
-            underlay = underlay with { Paths = Rows.Paths(await TryPathsAsync(member => member.Id == path.PeerNode, cancellation).ConfigureAwait(false)).SingleOrDefault() };
+            underlay = underlay with { Paths = Rows.Paths(await TryPathsAsync(member => member.Id == path.PeerNode, cancellation)).SingleOrDefault() };
         }
 
         return half with { Underlay = underlay };
@@ -281,13 +280,13 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
 
     private async Task<PortReports> TryPathsAsync(Func<Member, bool> isWanted, CancellationToken cancellation)
     {
-        MembershipView members = await MembersAsync(cancellation).ConfigureAwait(false);
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        MembershipView members = await MembersAsync(cancellation);
+        MeshView view = await ViewAsync(cancellation);
         ImmutableSortedDictionary<NodeId, IPAddress?> peers = members.Members.Values
             .Where(member => member.Id != members.Self && member.Status != MemberStatus.Left && isWanted(member))
             .ToImmutableSortedDictionary(member => member.Id, member => PathAnswers.PlainAddress(view, members, member));
-        PortReports reports = await Prober().PortsAsync(peers, cancellation).ConfigureAwait(false);
-        PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation).ConfigureAwait(false) : PathAnswers.None;
+        PortReports reports = await Prober().PortsAsync(peers, cancellation);
+        PathAnswers known = peers.ContainsValue(null) ? await KnownPathsAsync(cancellation) : PathAnswers.None;
         return new([.. reports.Reports.Select(report => peers[report.Peer] is null ? ByTunnel(report) : report)]);
 
         // No probe goes to the VXLAN port of such a host. The pings inside the tunnel test its containers' path, in both directions at once.
@@ -299,7 +298,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     }
 
     public async Task<Diagnosis[]> ExamineAsync(CancellationToken cancellation) =>
-        [.. await _context.Adapters.Diagnostics.ExamineAsync(cancellation).ConfigureAwait(false)];
+        [.. await _context.Adapters.Diagnostics.ExamineAsync(cancellation)];
 
     public TimeSpan? LastSeen(NodeId host) => _presence.Mesh().LastSeen.Since(host);
 
@@ -328,22 +327,22 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     /// <summary>Rolls back a change in progress and refuses new ones, while callers can still get a response.</summary>
     public async Task EndChangesAsync()
     {
-        await _ending.CancelAsync().ConfigureAwait(false);
+        await _ending.CancelAsync();
         if (Interlocked.Exchange(ref _bootstrap, null) is { } bootstrap)
         {
-            await bootstrap.DisposeAsync().ConfigureAwait(false);
+            await bootstrap.DisposeAsync();
         }
 
-        await _changing.WaitAsync().ConfigureAwait(false);
+        await _changing.WaitAsync();
         _changing.Release();
     }
 
     /// <summary>Rolls back a change in progress and stops the actors. Containers are unaffected, and a restart resumes.</summary>
     public async ValueTask DisposeAsync()
     {
-        await EndChangesAsync().ConfigureAwait(false);
-        await _invitations.DisposeAsync().ConfigureAwait(false);
-        await _presence.DisposeAsync().ConfigureAwait(false);
+        await EndChangesAsync();
+        await _invitations.DisposeAsync();
+        await _presence.DisposeAsync();
         _changing.Dispose();
         _ending.Dispose();
     }
@@ -366,7 +365,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     {
         if (_presence.Inside is null && !new BootstrapRows(_context.Store).HasLeft)
         {
-            await step(interrupted).ConfigureAwait(false);
+            await step(interrupted);
         }
 
         return "";
@@ -378,14 +377,14 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _ending.Token);
         try
         {
-            if (!await _changing.WaitAsync(_context.Times.Answer, either.Token).ConfigureAwait(false))
+            if (!await _changing.WaitAsync(_context.Times.Answer, either.Token))
             {
                 throw ControlException.Conflict("another init, join or leave is running on this host: wait until it is done", RefusalCode.Busy);
             }
 
             try
             {
-                return await change(either.Token).ConfigureAwait(false);
+                return await change(either.Token);
             }
             finally
             {

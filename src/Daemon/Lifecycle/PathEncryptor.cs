@@ -22,10 +22,10 @@ internal sealed class PathEncryptor(MeshPresence presence)
     /// <exception cref="ControlException">A tunnel does not work.</exception>
     public async Task<string> EncryptAsync(CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await ViewAsync(cancellation);
         if (new HostPaths(view).Privacy.Stage >= EncryptionStage.Required)
         {
-            string[] waiting = await TestAsync(cancellation).ConfigureAwait(false);
+            string[] waiting = await TestAsync(cancellation);
             return waiting.Length == 0
                 ? "this mesh already encrypts the paths between public addresses"
                 : throw StillInClear(waiting);
@@ -34,13 +34,13 @@ internal sealed class PathEncryptor(MeshPresence presence)
         EncryptionStage outcome = EncryptionStage.Off;
         try
         {
-            await presence.AskAsync<Acknowledged>(new DescribeEncryption(EncryptionStage.Testing), cancellation).ConfigureAwait(false);
-            string[] failures = await TestAsync(cancellation).ConfigureAwait(false);
+            await presence.AskAsync<Acknowledged>(new DescribeEncryption(EncryptionStage.Testing), cancellation);
+            string[] failures = await TestAsync(cancellation);
             outcome = failures.Length == 0 ? EncryptionStage.Required : throw StillInClear(failures);
         }
         finally
         {
-            await presence.AskAsync<Acknowledged>(new DescribeEncryption(outcome), CancellationToken.None).ConfigureAwait(false);
+            await presence.AskAsync<Acknowledged>(new DescribeEncryption(outcome), CancellationToken.None);
         }
 
         return "the paths between public addresses now use WireGuard";
@@ -51,10 +51,10 @@ internal sealed class PathEncryptor(MeshPresence presence)
     public async Task<IEnumerable<string>> JoinNotesAsync(TimeSpan timeout)
     {
         Task<string[]> waiting = UntilNoneAsync(() => PathlessAsync(timeout), s_natTime, CancellationToken.None);
-        string[] failures = await UntilNoneAsync(() => MissingTunnelsAsync(timeout), s_joinTime, CancellationToken.None).ConfigureAwait(false);
-        await waiting.ConfigureAwait(false);
-        HashSet<string> pathless = [.. await PathlessAsync(timeout).ConfigureAwait(false)];
-        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        string[] failures = await UntilNoneAsync(() => MissingTunnelsAsync(timeout), s_joinTime, CancellationToken.None);
+        await waiting;
+        HashSet<string> pathless = [.. await PathlessAsync(timeout)];
+        MeshView view = await ViewAsync(CancellationToken.None);
         HostPaths paths = new(view);
         IEnumerable<string> kinds =
             from host in view.Nodes
@@ -79,32 +79,32 @@ internal sealed class PathEncryptor(MeshPresence presence)
         $"some paths stay in clear, because {KernelResult.Summary("; ", [.. failures])}", RefusalCode.HostUnreachable);
 
     private Task<string[]> TestAsync(CancellationToken cancellation) => UntilNoneAsync(
-        async () => TunnelTest.Failures(await ViewAsync(cancellation).ConfigureAwait(false)), s_testTime, cancellation);
+        async () => TunnelTest.Failures(await ViewAsync(cancellation)), s_testTime, cancellation);
 
     private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)
     {
         using CancellationTokenSource late = new(limit);
         while (true)
         {
-            string[] found = [.. (await find().ConfigureAwait(false)).Distinct()];
+            string[] found = [.. (await find()).Distinct()];
             if (found.Length == 0 || late.IsCancellationRequested)
             {
                 return found;
             }
 
-            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+            await Task.Delay(s_pause, cancellation);
         }
     }
 
     /// <summary>The ids of the hosts that need a tunnel, and have not answered in one.</summary>
     private async Task<IEnumerable<string>> PathlessAsync(TimeSpan timeout)
     {
-        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        MeshView view = await ViewAsync(CancellationToken.None);
         HostPaths paths = new(view);
         NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && !paths.IsPlain(view.Self, host))];
         PathAnswers answers = peers.Length == 0
             ? PathAnswers.None
-            : await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, default).ConfigureAwait(false);
+            : await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, default);
         return
             from peer in peers
             where answers.Status?.Peers.GetValueOrDefault(peer) is not { IsTunnelled: true, Kind: not PathKind.None }
@@ -113,7 +113,7 @@ internal sealed class PathEncryptor(MeshPresence presence)
 
     private async Task<IEnumerable<string>> MissingTunnelsAsync(TimeSpan timeout)
     {
-        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        MeshView view = await ViewAsync(CancellationToken.None);
         PathPrivacy privacy = new HostPaths(view).Privacy;
         NodeId[] peers = [.. view.Nodes.Keys.Where(host => host != view.Self && privacy.Forbids(view.Self, host))];
         if (peers.Length == 0)
@@ -121,8 +121,8 @@ internal sealed class PathEncryptor(MeshPresence presence)
             return [];
         }
 
-        MembershipView members = await presence.MembersAsync(CancellationToken.None).ConfigureAwait(false);
-        PathAnswers answers = await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, CancellationToken.None).ConfigureAwait(false);
+        MembershipView members = await presence.MembersAsync(CancellationToken.None);
+        PathAnswers answers = await PathAnswers.GatherAsync(presence.Mesh().Parts, timeout, CancellationToken.None);
         return
             from peer in peers
             let path = answers.Status?.Peers.GetValueOrDefault(peer)

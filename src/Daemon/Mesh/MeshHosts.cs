@@ -13,26 +13,26 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
         HostQuestion question, TimeSpan timeout, [EnumeratorCancellation] CancellationToken cancellation)
     {
         AdminSystem admin = presence.Admin();
-        Member[] members = await MembersAsync(cancellation).ConfigureAwait(false);
+        Member[] members = await MembersAsync(cancellation);
         Task<HostResult>[] asked = [.. members.Select(member => AskAsync(admin, member, question, timeout, cancellation))];
-        await foreach (Task<HostResult> answered in Task.WhenEach(asked).WithCancellation(cancellation).ConfigureAwait(false))
+        await foreach (Task<HostResult> answered in Task.WhenEach(asked).WithCancellation(cancellation))
         {
-            yield return await answered.ConfigureAwait(false);
+            yield return await answered;
         }
     }
 
     public async Task<HostResult> AskAsync(string host, HostQuestion question, TimeSpan timeout, CancellationToken cancellation)
     {
         AdminSystem admin = presence.Admin();
-        Member member = Find(await MembersAsync(cancellation).ConfigureAwait(false), host);
-        return await AskAsync(admin, member, question, timeout, cancellation).ConfigureAwait(false);
+        Member member = Find(await MembersAsync(cancellation), host);
+        return await AskAsync(admin, member, question, timeout, cancellation);
     }
 
     public IDisposable WatchEvents(Action<JournalBatch> published) => presence.Admin().EventWatchers.Add(published);
 
     private async Task<Member[]> MembersAsync(CancellationToken cancellation)
     {
-        MembershipView view = await presence.MembersAsync(cancellation).ConfigureAwait(false);
+        MembershipView view = await presence.MembersAsync(cancellation);
         return [.. view.Members.Values.Where(member => member.Status != MemberStatus.Left)];
     }
 
@@ -58,12 +58,12 @@ internal sealed class MeshHosts(MeshPresence presence) : IMeshHosts
 
         try
         {
-            return new(member, await admin.AskAsync(member.Id, question, timeout, cancellation).ConfigureAwait(false), null);
+            return new(member, await admin.AskAsync(member.Id, question, timeout, cancellation), null);
         }
         catch (ActorNotFoundException) when (member.Admin == AdminPosition.None)
         {
             // A host that has just failed is suspect by now.
-            Member[] now = await MembersAsync(cancellation).ConfigureAwait(false);
+            Member[] now = await MembersAsync(cancellation);
             return now.All(other => other.Id != member.Id || other.Status != MemberStatus.Alive) ? Absent(member) : new(
                 member,
                 null,

@@ -65,7 +65,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
             return false;
         }
 
-        RunningMesh mesh = await RunningMesh.StartAsync(context, cancellation).ConfigureAwait(false);
+        RunningMesh mesh = await RunningMesh.StartAsync(context, cancellation);
         _mesh = mesh;
         _log.Info(
             "this host is {0} ({1}) in mesh {2}, at {3}",
@@ -75,7 +75,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
     }
 
     public async Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation) => await Mesh().Parts.Mesh
-        .AskAsync<T>("the mesh state", request, Times.Answer, cancellation).ConfigureAwait(false);
+        .AskAsync<T>("the mesh state", request, Times.Answer, cancellation);
 
     public Task<T> AskAsync<TActor, T>(string whom, object question, CancellationToken cancellation)
         where TActor : ActorBase => Mesh().Parts.Of<TActor>().AskAsync<T>(whom, question, Times.Answer, cancellation);
@@ -101,7 +101,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
     {
         Task<GossipStatus> asked = Mesh().Parts.Mesh
             .AskAsync<GossipStatus>("the mesh state", new GetGossipStatus(), Times.Answer, cancellation);
-        return (await asked.ConfigureAwait(false)).Standing;
+        return (await asked).Standing;
     }
 
     /// <summary>Stops the actors. Containers are unaffected, and a restart resumes.</summary>
@@ -110,7 +110,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
         if (_mesh is { } mesh)
         {
             _mesh = null;
-            await mesh.DisposeAsync().ConfigureAwait(false);
+            await mesh.DisposeAsync();
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
     {
         _isRestarting = isRestart;
         plugin.Tell(isRestart ? new MeshRestarting() : MeshAbsent.Instance);
-        await DisposeAsync().ConfigureAwait(false);
+        await DisposeAsync();
         ProblemBoard.Of(context.System).ClearNotices();
     }
 

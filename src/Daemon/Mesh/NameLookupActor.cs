@@ -67,14 +67,14 @@ internal sealed class NameLookupActor : CoalescingActor, IWithTimers
         string? error = null;
         try
         {
-            external = external is null ? null : await ExternalAddress.ResolveAsync(external.Given, external.Address, CancellationToken.None).ConfigureAwait(false);
+            external = external is null ? null : await ExternalAddress.ResolveAsync(external.Given, external.Address, CancellationToken.None);
         }
         catch (ControlException unresolved)
         {
             error = unresolved.Message;
         }
 
-        return new([.. (await contacts.ConfigureAwait(false)).Addresses], external, error);
+        return new([.. (await contacts).Addresses], external, error);
     }
 
     private void LookUp()

@@ -14,7 +14,7 @@ internal sealed class NodeRemoval(DaemonTimes times, MeshPresence presence)
         }
 
         RemovalProcedure removal = new(command, times);
-        await presence.RunAsync(removal, cancellation).ConfigureAwait(false);
+        await presence.RunAsync(removal, cancellation);
         return removal.Result;
     }
 
@@ -24,7 +24,7 @@ internal sealed class NodeRemoval(DaemonTimes times, MeshPresence presence)
         try
         {
             RemoveNodes removal = new(former, AssertOff: true) { IsReplacement = true };
-            return await RemoveAsync(removal, cancellation).ConfigureAwait(false);
+            return await RemoveAsync(removal, cancellation);
         }
         catch (ControlException error)
         {

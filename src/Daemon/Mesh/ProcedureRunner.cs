@@ -23,7 +23,7 @@ internal sealed class ProcedureRunner(DaemonContext context, MeshPresence presen
             try
             {
                 CancellationToken cancellation = procedure.Failure is null ? interrupted : CancellationToken.None;
-                answer = await ExecuteAsync(step, cancellation).ConfigureAwait(false);
+                answer = await ExecuteAsync(step, cancellation);
             }
             catch (Exception error)
             {
@@ -72,9 +72,9 @@ internal sealed class ProcedureRunner(DaemonContext context, MeshPresence presen
                 ChangeIdentity(change.Former);
                 return null;
             case HostStep.Start:
-                return await presence.StartAsync(cancellation).ConfigureAwait(false);
+                return await presence.StartAsync(cancellation);
             case HostStep.Shutdown shutdown:
-                await presence.StopAsync(shutdown.IsRestart).ConfigureAwait(false);
+                await presence.StopAsync(shutdown.IsRestart);
                 return null;
             case HostStep.Commit commit:
                 context.Store.Commit([commit.Row]);
@@ -91,18 +91,17 @@ internal sealed class ProcedureRunner(DaemonContext context, MeshPresence presen
                 return null;
             case HostStep.AskMesh ask:
                 return await presence.Mesh().Parts.Mesh
-                    .AskAsync<object>("the mesh state", ask.Request, ask.Timeout, cancellation).ConfigureAwait(false);
+                    .AskAsync<object>("the mesh state", ask.Request, ask.Timeout, cancellation);
             case HostStep.AskMembership ask:
                 return await presence.Mesh().Parts.Membership
-                    .AskAsync<object>("the membership actor", ask.Request, ask.Timeout, cancellation)
-                    .ConfigureAwait(false);
+                    .AskAsync<object>("the membership actor", ask.Request, ask.Timeout, cancellation);
             case HostStep.ReadStanding read:
-                await Task.Delay(read.Delay, cancellation).ConfigureAwait(false);
-                return await presence.StandingAsync(cancellation).ConfigureAwait(false);
+                await Task.Delay(read.Delay, cancellation);
+                return await presence.StandingAsync(cancellation);
             case HostStep.Connect connect:
-                return await ConnectAsync(connect.Address).ConfigureAwait(false) == SocketError.Success;
+                return await ConnectAsync(connect.Address) == SocketError.Success;
             case HostStep.ExplainSilence silent:
-                SocketError tcp = await ConnectAsync(silent.Address).ConfigureAwait(false);
+                SocketError tcp = await ConnectAsync(silent.Address);
                 return JoinFailure.Explain(silent.Address, presence.Mesh().Underlay.Address, tcp);
             case HostStep.Warn warning:
                 context.System.Log.Warning("{0}", warning.Text);

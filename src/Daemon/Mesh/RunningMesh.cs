@@ -124,11 +124,11 @@ public sealed class RunningMesh : IAsyncDisposable
         DisposeStack opened = new(context.System.Log);
         try
         {
-            return await StartAsync(context, opened, cancellation).ConfigureAwait(false);
+            return await StartAsync(context, opened, cancellation);
         }
         catch
         {
-            await opened.DisposeAsync().ConfigureAwait(false);
+            await opened.DisposeAsync();
             throw;
         }
     }
@@ -141,7 +141,7 @@ public sealed class RunningMesh : IAsyncDisposable
         StoreMigration.Run(context.Store, hasExternalSetting: context.Settings.AdvertiseExternal is not null);
         NodeRows rows = new(context.Store);
         LastUnderlay? last = rows.Underlay;
-        ExternalAddress? external = await ExternalAddress.ResumeAsync(rows.ExternalFlag, context.Settings.AdvertiseExternal, rows.External, cancellation).ConfigureAwait(false);
+        ExternalAddress? external = await ExternalAddress.ResumeAsync(rows.ExternalFlag, context.Settings.AdvertiseExternal, rows.External, cancellation);
         context.Adapters.UseExternal(external?.Address);
         UnderlayLink underlay = context.Adapters.ResumeUnderlay(rows.Advertise, last)
             ?? throw new ControlException(
@@ -173,7 +173,7 @@ public sealed class RunningMesh : IAsyncDisposable
         // Use a unique name per start: Akka frees an actor's name only shortly after reporting its termination.
         long life = Interlocked.Increment(ref s_lives);
         IActorRef guardian = Start(context, context.Node(setup), $"mesh-{life}", opened);
-        MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation).ConfigureAwait(false);
+        MeshNodeParts parts = await PartsAsync(guardian, context.Times.Start, cancellation);
         UnderlayWatch watch = opened.Add(new UnderlayWatch(context.Adapters, rows, parts, setup.Record, underlay, context.Settings.VxlanPort, context.System));
         Start(context, PropsFactory.Create(() => new HostNamesActor(parts.Membership)), $"host-names-{life}", opened);
         Start(context, PropsFactory.Create(() => new MemberWatch(parts.Membership, watch.See)), $"own-reach-{life}", opened);
@@ -195,10 +195,10 @@ public sealed class RunningMesh : IAsyncDisposable
         Task<MeshNodeParts> parts = guardian.AskAsync<MeshNodeParts>(
             "the starting daemon", new GetMeshNodeParts(), timeout, done.Token);
         Task ended = guardian.WatchAsync(done.Token);
-        bool starts = await Task.WhenAny(parts, ended).ConfigureAwait(false) == parts;
-        await done.CancelAsync().ConfigureAwait(false);
+        bool starts = await Task.WhenAny(parts, ended) == parts;
+        await done.CancelAsync();
         return starts || cancellation.IsCancellationRequested
-            ? await parts.ConfigureAwait(false)
+            ? await parts
             : throw new ControlException(500, "the daemon's actors could not be started: the daemon's log has the cause");
     }
 
@@ -207,7 +207,7 @@ public sealed class RunningMesh : IAsyncDisposable
         IActorRef actor = context.System.ActorOf(props, name);
         opened.Add(name, async () =>
         {
-            if (!await actor.GracefulStop(context.Times.Start).ConfigureAwait(false))
+            if (!await actor.GracefulStop(context.Times.Start))
             {
                 throw new TimeoutException($"it did not stop within {context.Times.Start.TotalSeconds:0} s");
             }

@@ -74,10 +74,10 @@ public sealed class UnderlayWatch : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await _stop.CancelAsync();
         try
         {
-            await _resyncing.ConfigureAwait(false);
+            await _resyncing;
         }
         finally
         {
@@ -98,9 +98,9 @@ public sealed class UnderlayWatch : IAsyncDisposable
             while (true)
             {
                 events ??= Listen();
-                if (await _resyncRequested.WaitAsync(Interval, _stop.Token).ConfigureAwait(false))
+                if (await _resyncRequested.WaitAsync(Interval, _stop.Token))
                 {
-                    await Task.Delay(DebounceDelay, _stop.Token).ConfigureAwait(false);
+                    await Task.Delay(DebounceDelay, _stop.Token);
                 }
 
                 Resync();

@@ -40,8 +40,8 @@ internal sealed class MetricsPage(IMeshControl control) : IDisposable
         }
 
         Task<PathAnswers> paths = control.KnownPathsAsync(context.RequestAborted);
-        _latest = (await control.FiguresAsync(context.RequestAborted).ConfigureAwait(false)).With(await paths.ConfigureAwait(false));
-        await Load(routes, PrivateRecords.AreWithheld(context)).ServeAsync(context).ConfigureAwait(false);
+        _latest = (await control.FiguresAsync(context.RequestAborted)).With(await paths);
+        await Load(routes, PrivateRecords.AreWithheld(context)).ServeAsync(context);
     }
 
     private Exporter Load(IEndpointRouteBuilder routes, bool withholds)

@@ -66,7 +66,7 @@ internal static class PageRoutes
         using Stream resource = typeof(PageRoutes).Assembly.GetManifestResourceStream(Folder + name)
             ?? throw ControlException.NotFound($"the page has no file '{name}'");
         using MemoryStream content = new();
-        await resource.CopyToAsync(content, context.RequestAborted).ConfigureAwait(false);
+        await resource.CopyToAsync(content, context.RequestAborted);
         byte[] bytes = content.ToArray();
         IHeaderDictionary headers = context.Response.Headers;
         headers.ContentSecurityPolicy = Policy;
@@ -74,6 +74,6 @@ internal static class PageRoutes
         // The next version's page must not run with this one's files.
         headers.CacheControl = "no-cache";
         EntityTagHeaderValue tag = new($"\"{Convert.ToHexStringLower(SHA256.HashData(bytes).AsSpan(0, 8))}\"");
-        await TypedResults.Bytes(bytes, s_types[System.IO.Path.GetExtension(name)], entityTag: tag).ExecuteAsync(context).ConfigureAwait(false);
+        await TypedResults.Bytes(bytes, s_types[System.IO.Path.GetExtension(name)], entityTag: tag).ExecuteAsync(context);
     }
 }

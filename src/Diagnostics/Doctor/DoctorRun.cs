@@ -20,7 +20,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         using OverlayHost host = OverlayHosts.Open(settings);
         ImmutableArray<Diagnosis>.Builder all = ImmutableArray.CreateBuilder<Diagnosis>();
         all.Add(HostChecks.Kernel(KernelProbe.Run(settings.RunDirectory, parts.Kernel), Platform.Problem));
-        MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation).ConfigureAwait(false);
+        MeshFacts mesh = await MeshFacts.ReadAsync(daemon, cancellation);
         if (mesh.IsWhole || !mesh.Nodes.IsEmpty)
         {
             // Only the daemon knows what needs WireGuard.
@@ -32,13 +32,12 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
             .Where(node => !mesh.IsRejected && !node.BeingRemoved && !IsFormerIdentity(node, mesh))
-            .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)))
-            .ConfigureAwait(false);
+            .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)));
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
         ExaminedHost examined = new(settings, daemon, engine, host, gateway, mesh, [.. paths]);
         foreach (DoctorCheck check in parts.Checks)
         {
-            if (await check(examined).ConfigureAwait(false) is { } diagnosis)
+            if (await check(examined) is { } diagnosis)
             {
                 all.Add(diagnosis);
             }
@@ -57,14 +56,14 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         if (mesh.IsInMesh && !mesh.IsRejected)
         {
             all.AddRange(
-                await ExternalCheck.RunAsync(mesh.External, mesh.Nodes, daemon, cancellation).ConfigureAwait(false));
+                await ExternalCheck.RunAsync(mesh.External, mesh.Nodes, daemon, cancellation));
             all.AddRange(NatCheck.Evaluate(mesh.Nodes, examined.Ports));
             all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input));
         }
 
         if (mesh.IsInMesh)
         {
-            all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation).ConfigureAwait(false)));
+            all.Add(HostChecks.Subnets(await SubnetsAsync(host, mesh, cancellation)));
         }
 
         ImmutableArray<Finding> findings = [.. all.SelectMany(diagnosis => diagnosis.Findings)];
@@ -106,7 +105,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
                    where subnet.Length > 0
                    select (network.Name, Parse(subnet)),
             ],
-            [.. routes, .. await EngineSubnetsAsync(cancellation).ConfigureAwait(false)]);
+            [.. routes, .. await EngineSubnetsAsync(cancellation)]);
     }
 
     /// <summary>The subnets of other drivers' networks.</summary>
@@ -114,7 +113,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
     {
         try
         {
-            return from network in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false)
+            return from network in await engine.ListNetworksAsync(cancellation)
                    where network.Driver != EngineNames.Driver
                    from pool in network.Subnets
                    let subnet = Block.TryParse(pool, out Block parsed) ? parsed : (Block?)null

@@ -26,7 +26,7 @@ public static class ExternalCheck
         // Many routers do not lead a host on the same LAN back in.
         IEnumerable<NodeRow> far = nodes.Where(node => node is { Self: false, Status: "alive", Path: not "lan" });
         (string, TraceConnection?)[] asked =
-            await Task.WhenAll(far.Take(WitnessesMax).Select(AskAsync)).ConfigureAwait(false);
+            await Task.WhenAll(far.Take(WitnessesMax).Select(AskAsync));
         return [Evaluate(external, self, asked)];
 
         async Task<(string, TraceConnection?)> AskAsync(NodeRow witness)
@@ -35,7 +35,7 @@ public static class ExternalCheck
             try
             {
                 TraceConnection attempt =
-                    await daemon.GetAsync(path, ModelJson.Default.TraceConnection, cancellation).ConfigureAwait(false);
+                    await daemon.GetAsync(path, ModelJson.Default.TraceConnection, cancellation);
                 return (witness.Name, attempt);
             }
             catch (CliException)

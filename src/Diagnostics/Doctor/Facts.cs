@@ -44,7 +44,7 @@ public sealed record MeshFacts(
         StatusReport status;
         try
         {
-            status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+            status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
         }
         catch (CliException silence)
         {
@@ -63,23 +63,23 @@ public sealed record MeshFacts(
         Task<PathRow[]> paths = RowsAsync("/meshnet/paths", ModelJson.Default.PathRowArray);
         Task<PingRow[]> pings = RowsAsync("/meshnet/pings", ModelJson.Default.PingRowArray);
         IngressRow[] ingress =
-            await RowsAsync("/meshnet/ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
-        await Task.WhenAll(nodes, networks, endpoints, paths, pings).ConfigureAwait(false);
+            await RowsAsync("/meshnet/ingress", ModelJson.Default.IngressRowArray);
+        await Task.WhenAll(nodes, networks, endpoints, paths, pings);
         return new(
             missing.Count == 0,
             status.State,
             status.Node,
             status.Address,
             [.. status.ProblemDetails, .. missing.Distinct().Select(Unavailable)],
-            [.. await nodes.ConfigureAwait(false)],
-            [.. await networks.ConfigureAwait(false)],
-            [.. await endpoints.ConfigureAwait(false)],
-            [.. await paths.ConfigureAwait(false)])
+            [.. await nodes],
+            [.. await networks],
+            [.. await endpoints],
+            [.. await paths])
         {
             OpenIngress = [.. ingress.Where(row => row.Open).Select(row => PortRange.Parse(row.Port)!.Value)],
             External = status.External,
             Edges = status.Edges,
-            Pings = [.. await pings.ConfigureAwait(false)],
+            Pings = [.. await pings],
         };
 
         static ProblemDetail Unavailable(string error) => ProblemDetail.Of(DoctorProblems.DaemonUnavailable.Raise("", error));
@@ -88,7 +88,7 @@ public sealed record MeshFacts(
         {
             try
             {
-                return await daemon.GetAsync(path, type, cancellation).ConfigureAwait(false);
+                return await daemon.GetAsync(path, type, cancellation);
             }
             catch (CliException silence)
             {

@@ -29,7 +29,7 @@ internal static class PeerTest
             node.Name,
             new(plain, address.Port),
             node.Status,
-            usesTcp ? await ConnectAsync(source, address, cancellation).ConfigureAwait(false) : null,
+            usesTcp ? await ConnectAsync(source, address, cancellation) : null,
             pings?.PacketBytesWanted ?? 0,
             pings is null ? null : pings.PacketBytesMax ?? 0,
             paths)
@@ -66,7 +66,7 @@ internal static class PeerTest
                 socket.Bind(new IPEndPoint(source, 0));
             }
 
-            await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(address, limit.Token);
             return null;
         }
         catch (SocketException refusal)

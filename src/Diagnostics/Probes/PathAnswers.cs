@@ -14,8 +14,8 @@ public sealed record PathAnswers(PathsStatus? Status, RoundTrips? Gossip)
         Inquiry inquiry = new(timeout, cancellation);
         Task<PathsStatus?> status = inquiry.AskAsync<PathsStatus>("the transport", parts.Transport, new GetPaths());
         Task<RoundTrips?> gossip = inquiry.AskAsync<RoundTrips>("the failure detector", parts.Membership, new GetRoundTrips());
-        await Task.WhenAll(status, gossip).ConfigureAwait(false);
-        return new(await status.ConfigureAwait(false), await gossip.ConfigureAwait(false));
+        await Task.WhenAll(status, gossip);
+        return new(await status, await gossip);
     }
 
     /// <summary>Where plain VXLAN to another member goes.</summary>

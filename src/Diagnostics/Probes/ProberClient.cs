@@ -24,7 +24,7 @@ public sealed class ProberClient(IActorRef transport, TimeSpan timeout)
     {
         try
         {
-            return await AskAsync(ping, cancellation).ConfigureAwait(false);
+            return await AskAsync(ping, cancellation);
         }
         catch (ControlException refusal) when (refusal.Code == RefusalCode.StepFailed)
         {
@@ -50,8 +50,8 @@ public sealed class ProberClient(IActorRef transport, TimeSpan timeout)
             bool isAdvertised = address.Equals(member.Address.Address) && own.AddressFamily == address.AddressFamily && own.Equals(underlay.Own);
             int wanted = PathAnswers.HasRecords(view, member.Id) ? Math.Min(underlay.LinkMtu, mtus.To(member.Id).Underlay) : underlay.LinkMtu;
             Task<bool> inTunnel = AnswersInTunnelAsync(member.Id, member.Address.Address, TunnelTimeout, cancellation);
-            int? passing = await PingAsync(PingPath.Underlay(member.Id, address, isAdvertised ? own : null, wanted), cancellation).ConfigureAwait(false);
-            return new(member.Id.ToString(), wanted, passing, await inTunnel.ConfigureAwait(false));
+            int? passing = await PingAsync(PingPath.Underlay(member.Id, address, isAdvertised ? own : null, wanted), cancellation);
+            return new(member.Id.ToString(), wanted, passing, await inTunnel);
         }
     }
 
@@ -60,7 +60,7 @@ public sealed class ProberClient(IActorRef transport, TimeSpan timeout)
     {
         try
         {
-            return await AskAsync(PingPath.InTunnel(peer, address, wait), cancellation).ConfigureAwait(false) is not null;
+            return await AskAsync(PingPath.InTunnel(peer, address, wait), cancellation) is not null;
         }
         catch (ControlException refusal) when (refusal.Code == RefusalCode.StepFailed)
         {
@@ -69,5 +69,5 @@ public sealed class ProberClient(IActorRef transport, TimeSpan timeout)
     }
 
     private async Task<int?> AskAsync(PingPath ping, CancellationToken cancellation) =>
-        (await transport.AskAsync<Pinged>("the path probe", ping, timeout, cancellation).ConfigureAwait(false)).Bytes;
+        (await transport.AskAsync<Pinged>("the path probe", ping, timeout, cancellation)).Bytes;
 }

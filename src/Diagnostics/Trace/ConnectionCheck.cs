@@ -18,11 +18,11 @@ public sealed record ConnectionCheck(TraceStep Step, string? Unverified = null)
         ITraceHosts hosts, TraceEnd from, TraceEnd to, string? port, bool isEnforced)
     {
         // The server's host comes first, because it knows which of the allowed ports are in use.
-        (TraceConnection? server, string error) = await AskAsync(hosts, to, from, to, port).ConfigureAwait(false);
+        (TraceConnection? server, string error) = await AskAsync(hosts, to, from, to, port);
         TraceConnection? client = server;
         if (from.NodeId != to.NodeId)
         {
-            (client, error) = await AskAsync(hosts, from, from, to, server?.Port ?? port).ConfigureAwait(false);
+            (client, error) = await AskAsync(hosts, from, from, to, server?.Port ?? port);
         }
 
         TraceConnection? known = server ?? client;

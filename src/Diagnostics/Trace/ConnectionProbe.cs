@@ -29,11 +29,11 @@ public sealed class ConnectionProbe(
             {
                 if (given is { } one && feature.TryFindAddress(view, to, one, out IPAddress? address))
                 {
-                    return await ToAddressAsync(from, address, one).ConfigureAwait(false);
+                    return await ToAddressAsync(from, address, one);
                 }
             }
 
-            return await ToContainerAsync(TraceSearch.Find(view, from, to), given).ConfigureAwait(false);
+            return await ToContainerAsync(TraceSearch.Find(view, from, to), given);
         }
         catch (IOException refusal)
         {
@@ -58,7 +58,7 @@ public sealed class ConnectionProbe(
         long began = Stopwatch.GetTimestamp();
         try
         {
-            await socket.ConnectAsync(server, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(server, limit.Token);
             return tried with { Milliseconds = Stopwatch.GetElapsedTime(began).TotalMilliseconds };
         }
         catch (SocketException failure)
@@ -94,7 +94,7 @@ public sealed class ConnectionProbe(
     private async Task<TraceConnection> ToContainerAsync(TracePair pair, PortRange? given)
     {
         NetworkPolicy policy = new(pair.Network);
-        int server = await ProcessOfAsync(pair.To).ConfigureAwait(false);
+        int server = await ProcessOfAsync(pair.To);
         PortRange port = given ?? Candidates(pair, server).FirstOrDefault(IsAllowed);
         if (port == default)
         {
@@ -114,8 +114,8 @@ public sealed class ConnectionProbe(
             known = known with { ListenerError = ListeningSockets.FindMismatch(sockets, port, address) };
         }
 
-        int client = port.Protocol == "tcp" ? await ProcessOfAsync(pair.From).ConfigureAwait(false) : 0;
-        return client == 0 ? known : await ConnectAsync(known, client, new(address, port.First)).ConfigureAwait(false);
+        int client = port.Protocol == "tcp" ? await ProcessOfAsync(pair.From) : 0;
+        return client == 0 ? known : await ConnectAsync(known, client, new(address, port.First));
 
         bool IsAllowed(PortRange one) => policy.Allows(pair.From, pair.To, one.Protocol, one.First);
     }
@@ -125,10 +125,10 @@ public sealed class ConnectionProbe(
         TraceConnection known = new($"{port}", Allowed: true);
         int client = from == $"{view.Self}"
             ? Environment.ProcessId
-            : await ProcessOfAsync(TraceSearch.FindOne(view, from)).ConfigureAwait(false);
+            : await ProcessOfAsync(TraceSearch.FindOne(view, from));
         return client == 0 || address is null || port.Protocol != "tcp"
             ? known
-            : await ConnectAsync(known, client, new(address, port.First)).ConfigureAwait(false);
+            : await ConnectAsync(known, client, new(address, port.First));
     }
 
     private Task<int> ProcessOfAsync(EndpointView end) => end.Owner == view.Self && end.Record.ContainerId.Length > 0

@@ -43,7 +43,7 @@ internal sealed class PingWatch : IDisposable
         {
             try
             {
-                int received = await _socket.ReceiveAsync(packet).ConfigureAwait(false);
+                int received = await _socket.ReceiveAsync(packet);
                 _heard = Add(_heard, packet.AsSpan(0, received));
             }
             catch (Exception end) when (end is ObjectDisposedException or SocketException)

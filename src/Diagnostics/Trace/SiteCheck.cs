@@ -23,8 +23,7 @@ public static class SiteCheck
             return report with { Unverified = report.Unverified ?? $"{shown} was not requested" };
         }
 
-        Outcome outcome = await RequestAsync(site, IPEndPoint.Parse(reached.Address!), cancellation)
-            .ConfigureAwait(false);
+        Outcome outcome = await RequestAsync(site, IPEndPoint.Parse(reached.Address!), cancellation);
         Problem? fault = outcome.Advice is { } advice
             ? TraceProblems.SiteFails.Raise(site.Host, (shown, outcome.Text, advice))
             : null;
@@ -42,7 +41,7 @@ public static class SiteCheck
         try
         {
             using HttpResponseMessage response = await client
-                .GetAsync(site, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
+                .GetAsync(site, HttpCompletionOption.ResponseHeadersRead, cancellation);
             return Evaluate(response);
         }
         catch (HttpRequestException failure)
@@ -63,7 +62,7 @@ public static class SiteCheck
         Socket socket = new(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(server, cancellation).ConfigureAwait(false);
+            await socket.ConnectAsync(server, cancellation);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -44,7 +44,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
         TraceContainer container = inside is null ? TraceContainer.Bare : ReadContainer(inside, path, port) with { ProcessId = processId };
         Task<TraceUnderlay?> underlay = ReadUnderlayAsync(path, cancellation);
         Task<TraceProbe?> probe = ProbeAsync(inside, path, container, PacketBytesMax(path, overlay.IsDirect), cancellation);
-        await Task.WhenAll(underlay, probe).ConfigureAwait(false);
+        await Task.WhenAll(underlay, probe);
         OverlayPlan plan = path.Plan;
         Block? own = plan.Subnets.Holding(path.Own.Address);
         Block? peer = plan.Subnets.Holding(path.Peer.Address);
@@ -58,8 +58,8 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
             path.PeerTraceEndpoint,
             container,
             overlay,
-            await underlay.ConfigureAwait(false),
-            await probe.ConfigureAwait(false));
+            await underlay,
+            await probe);
     }
 
     /// <summary>The containers' MTU exceeds what fits through a tunnel, a relay or a narrow path, and in direct mode through VXLAN; such packets get a "too big" error.</summary>
@@ -161,7 +161,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
         if (path.TunnelMtu is { } mtu)
         {
             // Nothing is sent to the other host's own address, which may be that of some other machine at this site.
-            TraceTunnel state = new(tunnel?.LastHandshake, await answers.ConfigureAwait(false));
+            TraceTunnel state = new(tunnel?.LastHandshake, await answers);
             return new(own.ToString(), port, TunnelEnd.Device, "", "", LetsPeerIn: true, mtu + OverlayPlan.TunnelOverhead, null, Paths: null)
             {
                 Tunnel = state,
@@ -176,7 +176,7 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
         using PingWatch watch = new(host.Namespace, own, vtep);
         int? passing = routeView.Path is null
             ? null
-            : await prober.PingAsync(PingPath.Underlay(path.PeerNode, vtep, source: null, wanted), cancellation).ConfigureAwait(false);
+            : await prober.PingAsync(PingPath.Underlay(path.PeerNode, vtep, source: null, wanted), cancellation);
         return new(
             own.ToString(), port, routeView.Interface, routeView.Path?.Source.ToString() ?? "", routeView.Path?.Gateway?.ToString()
                 ?? "", guard.Accepts(vtep), wanted, passing, null)
@@ -187,12 +187,12 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
             Rules = InputFilter.Read(host.Namespace, [new IptablesCommand()], routeView.Interface).For(vtep),
             DownInterface = DownInterface(own),
             Heard = watch.Heard,
-            Tunnel = path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers.ConfigureAwait(false)) : null,
+            Tunnel = path.Plan.IsEncrypted ? new(tunnel?.LastHandshake, await answers) : null,
             PeerVtep = other,
         };
 
         async Task<bool?> AnswersInTunnelAsync() =>
-            tunnel is null ? null : await prober.AnswersInTunnelAsync(path.PeerNode, vtep, TunnelTimeout, cancellation).ConfigureAwait(false);
+            tunnel is null ? null : await prober.AnswersInTunnelAsync(path.PeerNode, vtep, TunnelTimeout, cancellation);
     }
 
     private string DownInterface(IPAddress own)
@@ -212,15 +212,15 @@ public sealed class TraceReader(OverlayHost host, ushort vxlanPort, ProberClient
         using PingWatch watch = new(inside.Namespace, path.Plan.AddressOf(path.Own.Address), peer);
         Echo echo = new(inside.Namespace);
         Task theirs = Task.Delay(Echo.Longest, cancellation);
-        TimeSpan? small = await echo.TryAsync(peer, SmallPacketBytes, cancellation).ConfigureAwait(false);
+        TimeSpan? small = await echo.TryAsync(peer, SmallPacketBytes, cancellation);
         if (small is null)
         {
             // A blocked ping fails at once, but the peer's pings must still be captured.
-            await theirs.ConfigureAwait(false);
+            await theirs;
         }
 
         int fullBytes = Math.Min(Math.Min(container.Mtu, packetBytesMax), path.PeerTraceEndpoint.IsClient ? ClientsPlan.Mtu : int.MaxValue);
-        TimeSpan? full = small is null ? null : await echo.TryAsync(peer, fullBytes, cancellation).ConfigureAwait(false);
+        TimeSpan? full = small is null ? null : await echo.TryAsync(peer, fullBytes, cancellation);
         return new(new(SmallPacketBytes, small?.TotalMilliseconds), new(fullBytes, full?.TotalMilliseconds), watch.Heard);
     }
 }

@@ -20,7 +20,7 @@ public static class TraceRun
     {
         if (Array.Find(features, one => one.Name == ends.Feature) is { } feature)
         {
-            return await feature.FollowAsync(ends, hosts).ConfigureAwait(false);
+            return await feature.FollowAsync(ends, hosts);
         }
 
         List<TraceStep> steps = [];
@@ -30,7 +30,7 @@ public static class TraceRun
         foreach ((int index, TraceEnd peer) in peers.Take(BackendsMax).Index())
         {
             TraceAnswer[] answers = await Task.WhenAll(
-                AskAsync(hosts, ends.From, peer), AskAsync(hosts, peer, ends.From)).ConfigureAwait(false);
+                AskAsync(hosts, ends.From, peer), AskAsync(hosts, peer, ends.From));
             if (ends.VirtualIp is { } vip && answers[0].Half is { } half)
             {
                 steps.Add(VirtualIpStep(vip, index, half));
@@ -39,7 +39,7 @@ public static class TraceRun
             bool isClosed = (answers[1].Half?.Own ?? answers[0].Half?.Peer)?.RefusesPings == true;
             bool needsPort = isClosed || ends.Port is not null;
             ConnectionCheck? connection = needsPort && answers.All(one => one.Half is not null)
-                ? await ConnectionCheck.RunAsync(hosts, ends.From, peer, ends.Port, isClosed).ConfigureAwait(false)
+                ? await ConnectionCheck.RunAsync(hosts, ends.From, peer, ends.Port, isClosed)
                 : null;
             steps.AddRange(TraceCheck.Evaluate(answers[0], answers[1])
                 .Where(step => Matters(step, isClosed, connection)));
@@ -84,7 +84,7 @@ public static class TraceRun
     {
         string route = $"trace/{own.Endpoint}/{peer.Endpoint}/half";
         (TraceHalf? half, string error) =
-            await hosts.AskAsync(own, route, ModelJson.Default.TraceHalf).ConfigureAwait(false);
+            await hosts.AskAsync(own, route, ModelJson.Default.TraceHalf);
         return new(own.Node, half, error);
     }
 

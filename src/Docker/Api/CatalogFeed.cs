@@ -67,7 +67,7 @@ internal sealed class CatalogFeed(TimeProvider time)
                 changed = _changed.Task;
             }
 
-            await changed.WaitAsync(cancellation).ConfigureAwait(false);
+            await changed.WaitAsync(cancellation);
         }
     }
 

@@ -50,7 +50,7 @@ public sealed class DockerApiServer(
         {
             _listener ??= TakeInherited() ?? Listen();
             options.ListenHandle((ulong)_listener.Handle);
-            await kestrel.StartAsync(this, CancellationToken.None).ConfigureAwait(false);
+            await kestrel.StartAsync(this, CancellationToken.None);
             _isKept = handover?.KeepListener(_listener) == true;
             _kestrel = kestrel;
         }
@@ -69,7 +69,7 @@ public sealed class DockerApiServer(
         if (_kestrel is not null)
         {
             using CancellationTokenSource drained = new(s_drain);
-            await _kestrel.StopAsync(drained.Token).ConfigureAwait(false);
+            await _kestrel.StopAsync(drained.Token);
             _kestrel.Dispose();
         }
 

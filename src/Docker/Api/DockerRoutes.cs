@@ -40,7 +40,7 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
         response.ContentType = "application/json";
         try
         {
-            await RouteAsync(context).ConfigureAwait(false);
+            await RouteAsync(context);
         }
         catch (ControlException refusal)
         {
@@ -59,25 +59,25 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
         {
             case ("GET" or "HEAD", ["_ping"]):
                 (response.ContentType, response.ContentLength) = ("text/plain; charset=utf-8", 2);
-                await response.WriteAsync("OK", context.RequestAborted).ConfigureAwait(false);
+                await response.WriteAsync("OK", context.RequestAborted);
                 break;
             case ("GET", ["version"]):
                 WriteLine(response, DockerJson.WriteVersion);
                 break;
             case ("GET", ["containers", "json"]):
-                await ListContainersAsync(context).ConfigureAwait(false);
+                await ListContainersAsync(context);
                 break;
             case ("GET", ["containers", string reference, "json"]):
-                MeshContainer container = DockerQueries.Container(await Feed().SnapshotAsync(context.RequestAborted).ConfigureAwait(false), reference);
+                MeshContainer container = DockerQueries.Container(await Feed().SnapshotAsync(context.RequestAborted), reference);
                 WriteLine(response, json => DockerJson.WriteInspection(json, container));
                 break;
             case ("GET", ["networks"]):
                 Func<NetworkView, bool> isWanted = DockerQueries.Networks(Parameter(context, "filters"));
-                CatalogSnapshot snapshot = await Feed().SnapshotAsync(context.RequestAborted).ConfigureAwait(false);
-                await WriteListAsync(context, snapshot.Networks.Where(isWanted), DockerJson.WriteNetwork).ConfigureAwait(false);
+                CatalogSnapshot snapshot = await Feed().SnapshotAsync(context.RequestAborted);
+                await WriteListAsync(context, snapshot.Networks.Where(isWanted), DockerJson.WriteNetwork);
                 break;
             case ("GET", ["events"]):
-                await StreamEventsAsync(context).ConfigureAwait(false);
+                await StreamEventsAsync(context);
                 break;
             default:
                 throw ControlException.Forbidden(
@@ -110,8 +110,8 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
             : throw ControlException.BadRequest($"invalid limit '{Printable.Shorten(text)}': give a whole number");
         bool all = limit > 0 || Parameter(context, "all").ToUpperInvariant() is not ("" or "0" or "NO" or "FALSE" or "NONE");
         Func<MeshContainer, bool> isWanted = DockerQueries.Containers(Parameter(context, "filters"), all);
-        CatalogSnapshot snapshot = await Feed().SnapshotAsync(context.RequestAborted).ConfigureAwait(false);
-        await WriteListAsync(context, snapshot.Containers.Values.Where(isWanted).Take(limit > 0 ? limit : int.MaxValue), DockerJson.WriteSummary).ConfigureAwait(false);
+        CatalogSnapshot snapshot = await Feed().SnapshotAsync(context.RequestAborted);
+        await WriteListAsync(context, snapshot.Containers.Values.Where(isWanted).Take(limit > 0 ? limit : int.MaxValue), DockerJson.WriteSummary);
     }
 
     /// <summary>The stream ends if the client falls behind or this host leaves the mesh. Clients then reconnect and list again.</summary>
@@ -121,7 +121,7 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
         DateTimeOffset? since = DockerQueries.Time("since", Parameter(context, "since"));
         DateTimeOffset? until = DockerQueries.Time("until", Parameter(context, "until"));
         CatalogFeed feed = Feed();
-        await feed.SnapshotAsync(context.RequestAborted).ConfigureAwait(false);
+        await feed.SnapshotAsync(context.RequestAborted);
         EventBatch? batch = feed.Read(null);
         IEnumerable<DockerEvent> events = batch is null || (since ?? until) is null ? [] : batch.Events.Where(past => since is null || past.Time >= since);
         while (batch is not null)
@@ -129,11 +129,11 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
             foreach (DockerEvent happened in events.Where(one => isWanted(one) && (until is null || one.Time <= until)))
             {
                 WriteLine(context.Response, json => DockerJson.WriteEvent(json, happened));
-                await FlushAsync(context).ConfigureAwait(false);
+                await FlushAsync(context);
             }
 
             // Clients wait for the headers before the first event.
-            await FlushAsync(context).ConfigureAwait(false);
+            await FlushAsync(context);
             TimeSpan left = (until - feed.Now) ?? s_waitMax;
             if (left <= TimeSpan.Zero && !batch.More.IsCompleted)
             {
@@ -161,7 +161,7 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
             {
                 json.Flush();
                 sent = json.BytesCommitted;
-                await FlushAsync(context).ConfigureAwait(false);
+                await FlushAsync(context);
             }
         }
 
@@ -181,7 +181,7 @@ public sealed partial class DockerRoutes(Action<Action<MeshView?>> watch, TimePr
     private static async Task FlushAsync(HttpContext context)
     {
         context.RequestAborted.ThrowIfCancellationRequested();
-        await context.Response.BodyWriter.FlushAsync(context.RequestAborted).ConfigureAwait(false);
+        await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
 
     [GeneratedRegex("^/v[0-9.]+(?=/)")]

@@ -51,7 +51,7 @@ public sealed partial class CgroupProcesses
                 return process;
             }
 
-            await Task.Delay(StartPause.After(elapsed), _clock, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(StartPause.After(elapsed), _clock, cancellationToken);
         }
         return 0;
     }

@@ -98,7 +98,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)
     {
-        int process = await processes.FindAsync(containerId, cancellationToken).ConfigureAwait(false);
+        int process = await processes.FindAsync(containerId, cancellationToken);
         if (process == 0 || timeout == TimeSpan.Zero)
         {
             return new(process);
@@ -106,7 +106,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
         try
         {
-            ProcessHold hold = await ProcessHold.TakeAsync(process, timeout).ConfigureAwait(false);
+            ProcessHold hold = await ProcessHold.TakeAsync(process, timeout);
             return new(process, Hold: hold, HasResumed: () => hold.HasExpired) { HasRun = processes.HasExecuted(process) };
         }
         catch (SystemCallException refused)

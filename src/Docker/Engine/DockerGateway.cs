@@ -23,13 +23,13 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
 
     public async Task<EngineGateway?> FindAsync()
     {
-        if (await engine.InspectNetworkAsync(Name, CancellationToken.None).ConfigureAwait(false) is { } network)
+        if (await engine.InspectNetworkAsync(Name, CancellationToken.None) is { } network)
         {
             bool hasBinding = network.Options.ContainsKey(DockerdConfiguration.BindingOption);
             return From(network) with { LacksDefaultBinding = !hasBinding && ReadDefaultBinding() is not null };
         }
 
-        bool isUnsupportedByEngine = (await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)).IsPodman;
+        bool isUnsupportedByEngine = (await engine.DescribeAsync(CancellationToken.None)).IsPodman;
         return isUnsupportedByEngine ? new(null, true, false, 0) { IsUnsupportedByEngine = true } : null;
     }
 
@@ -38,7 +38,7 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
         using CancellationTokenSource limit = new(holdsStart ? s_startTimeout : Timeout.InfiniteTimeSpan);
         try
         {
-            return _lastPools = (await engine.DescribeAsync(limit.Token).ConfigureAwait(false)).AddressPools;
+            return _lastPools = (await engine.DescribeAsync(limit.Token)).AddressPools;
         }
         catch (Exception silent) when (holdsStart && silent is OperationCanceledException or EngineException)
         {
@@ -82,13 +82,13 @@ public sealed class DockerGateway(EngineAdapter engine) : IEngineGateway
     /// <returns>True when it was removed.</returns>
     public async Task<bool> RemoveOwnAsync()
     {
-        await _ipv6Forwarding.RemoveAsync().ConfigureAwait(false);
-        if (await FindAsync().ConfigureAwait(false) is not { IsOurs: true, Containers: 0 })
+        await _ipv6Forwarding.RemoveAsync();
+        if (await FindAsync() is not { IsOurs: true, Containers: 0 })
         {
             return false;
         }
 
-        await RemoveAsync().ConfigureAwait(false);
+        await RemoveAsync();
         return true;
     }
 

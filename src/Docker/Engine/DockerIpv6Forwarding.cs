@@ -29,10 +29,10 @@ internal sealed class DockerIpv6Forwarding(EngineAdapter engine)
     /// <summary>Removes the network, which a crash can leave behind.</summary>
     public async Task RemoveAsync()
     {
-        EngineNetwork? network = await engine.InspectNetworkAsync(Name, CancellationToken.None).ConfigureAwait(false);
+        EngineNetwork? network = await engine.InspectNetworkAsync(Name, CancellationToken.None);
         if (network?.Labels.ContainsKey(DockerGateway.OwnerLabel) == true)
         {
-            await engine.RemoveNetworkAsync(network.Id, CancellationToken.None).ConfigureAwait(false);
+            await engine.RemoveNetworkAsync(network.Id, CancellationToken.None);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class DockerIpv6Forwarding(EngineAdapter engine)
 
     private async Task AttemptAsync()
     {
-        if (!WouldGuardForwarding(await engine.DescribeAsync(CancellationToken.None).ConfigureAwait(false)))
+        if (!WouldGuardForwarding(await engine.DescribeAsync(CancellationToken.None)))
         {
             return;
         }
@@ -63,8 +63,8 @@ internal sealed class DockerIpv6Forwarding(EngineAdapter engine)
             },
             Labels = new Dictionary<string, string>(StringComparer.Ordinal) { [DockerGateway.OwnerLabel] = "true" },
         };
-        await RemoveAsync().ConfigureAwait(false);
-        await engine.CreateNetworkAsync(network, CancellationToken.None).ConfigureAwait(false);
-        await RemoveAsync().ConfigureAwait(false);
+        await RemoveAsync();
+        await engine.CreateNetworkAsync(network, CancellationToken.None);
+        await RemoveAsync();
     }
 }

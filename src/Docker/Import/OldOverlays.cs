@@ -20,7 +20,7 @@ public sealed class OldOverlays(EngineAdapter engine)
             throw new CliException("the new network needs a different name from the old one: choose one with --as");
         }
 
-        ImmutableArray<EngineNetwork> all = await engine.ListNetworksAsync(cancellation).ConfigureAwait(false);
+        ImmutableArray<EngineNetwork> all = await engine.ListNetworksAsync(cancellation);
         EngineNetwork network = Find(all, source, name);
         EngineNetwork? taken = all.FirstOrDefault(other => other.Name == newName);
         if (taken is not null && taken.Driver != EngineNames.Driver)
@@ -29,11 +29,11 @@ public sealed class OldOverlays(EngineAdapter engine)
         }
 
         ImmutableArray<OldContainer>.Builder containers = ImmutableArray.CreateBuilder<OldContainer>();
-        foreach (EngineContainer container in (await engine.ListContainersAsync(cancellation).ConfigureAwait(false))
+        foreach (EngineContainer container in (await engine.ListContainersAsync(cancellation))
             .Where(container => container.References.Any(reference => reference.NetworkName == name))
             .OrderBy(container => container.Name, StringComparer.Ordinal))
         {
-            EngineEndpoint? endpoint = (await engine.InspectContainerAsync(container.Id, cancellation).ConfigureAwait(false))?
+            EngineEndpoint? endpoint = (await engine.InspectContainerAsync(container.Id, cancellation))?
                 .Endpoints.FirstOrDefault(endpoint => endpoint.NetworkName == name);
             containers.Add(new(
                 container.Name,

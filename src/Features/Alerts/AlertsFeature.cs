@@ -35,9 +35,9 @@ public static class AlertsFeature
             Webhook webhook = new(mesh.Settings.Webhook ?? throw ControlException.Conflict(
                 "this host has no webhook: set meshnet.webhook to its URL, and restart the daemon",
                 RefusalCode.Missing));
-            MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
+            MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
             string text = $"This is a test from MeshNet on {Rows.NameOf(view, view.Self)}. Problems are posted here.";
-            if (await webhook.PostAsync(text, cancellation).ConfigureAwait(false) is { } reason)
+            if (await webhook.PostAsync(text, cancellation) is { } reason)
             {
                 throw ControlException.Conflict(
                     $"the test message was not accepted, because {reason}: check meshnet.webhook",

@@ -36,8 +36,7 @@ public sealed class Webhook(Uri url)
         try
         {
             using HttpResponseMessage answer = await http
-                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation)
-                .ConfigureAwait(false);
+                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
             return answer.IsSuccessStatusCode ? null : $"the server answers with status {(int)answer.StatusCode}";
         }
         catch (HttpRequestException failure)

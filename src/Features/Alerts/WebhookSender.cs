@@ -41,7 +41,7 @@ public sealed class WebhookSender : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await _stop.CancelAsync();
         await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
     }
@@ -56,7 +56,7 @@ public sealed class WebhookSender : IAsyncDisposable
         {
             try
             {
-                await PollAsync().ConfigureAwait(false);
+                await PollAsync();
                 if (_webhook is null)
                 {
                     return;
@@ -72,18 +72,18 @@ public sealed class WebhookSender : IAsyncDisposable
                 _system.Log.Error(failure, "the webhook's poll failed, and will be repeated");
             }
         }
-        while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false));
+        while (await timer.WaitForNextTickAsync(_stop.Token));
     }
 
     private async Task PollAsync()
     {
-        MeshView view = await _control.ViewAsync(_stop.Token).ConfigureAwait(false);
+        MeshView view = await _control.ViewAsync(_stop.Token);
         if (_webhook is not null)
         {
-            MembershipView members = await _control.MembersAsync(_stop.Token).ConfigureAwait(false);
+            MembershipView members = await _control.MembersAsync(_stop.Token);
             if (_webhook.Hosts.Sender(view, members) == view.Self)
             {
-                await PostChangesAsync(_webhook, view, members).ConfigureAwait(false);
+                await PostChangesAsync(_webhook, view, members);
             }
             else
             {
@@ -97,21 +97,20 @@ public sealed class WebhookSender : IAsyncDisposable
             _problems.Clear();
         }
 
-        await AnnounceAsync(view, WebhookHosts.Attribute, _webhook?.Hosts.Describe(isFailing) ?? "")
-            .ConfigureAwait(false);
+        await AnnounceAsync(view, WebhookHosts.Attribute, _webhook?.Hosts.Describe(isFailing) ?? "");
         if (_log.Posted.Version > 0)
         {
-            await AnnounceAsync(view, WebhookHosts.PostedAttribute, $"{_log.Posted}").ConfigureAwait(false);
+            await AnnounceAsync(view, WebhookHosts.PostedAttribute, $"{_log.Posted}");
         }
     }
 
     private async Task PostChangesAsync(Webhook webhook, MeshView view, MembershipView members)
     {
         _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => posted.Version)!);
-        StatusReport own = await _control.StatusAsync(_stop.Token).ConfigureAwait(false);
+        StatusReport own = await _control.StatusAsync(_stop.Token);
         List<Alert> alerts = [.. AlertsOf(own.Node, own)];
         HashSet<string> silent = [];
-        foreach (HostResult result in await AskOthersAsync(view.Self).ConfigureAwait(false))
+        foreach (HostResult result in await AskOthersAsync(view.Self))
         {
             if (HostAnswers.Read(result, ModelJson.Default.StatusReport).Answer is { } status)
             {
@@ -128,7 +127,7 @@ public sealed class WebhookSender : IAsyncDisposable
             return;
         }
 
-        if (await webhook.PostAsync(message.Text, _stop.Token).ConfigureAwait(false) is { } reason)
+        if (await webhook.PostAsync(message.Text, _stop.Token) is { } reason)
         {
             _failedAt = Now;
             _problems.Report(AlertProblems.WebhookFailing.Raise("", reason));
@@ -147,8 +146,7 @@ public sealed class WebhookSender : IAsyncDisposable
             return await _control.Hosts
                 .AskAllAsync(HostQuestion.Get("/meshnet/status"), HostAnswers.Timeout, _stop.Token)
                 .Where(result => result.Host.Id != self)
-                .ToArrayAsync(_stop.Token)
-                .ConfigureAwait(false);
+                .ToArrayAsync(_stop.Token);
         }
         catch (ControlException off) when (off.Code == RefusalCode.Unsupported)
         {
@@ -162,7 +160,7 @@ public sealed class WebhookSender : IAsyncDisposable
         if (view.AttributeOf(view.Self, attribute) != value)
         {
             DescribeAttribute change = new(attribute, value);
-            await _control.AskAsync<Acknowledged>(change, _stop.Token).ConfigureAwait(false);
+            await _control.AskAsync<Acknowledged>(change, _stop.Token);
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ExportRoutes(IMeshControl control) : IFeatureRoutes
 
     private async Task<string> WithdrawAsync(string name, CancellationToken cancellation)
     {
-        await control.AskAsync<Acknowledged>(new WithdrawBridge(name), cancellation).ConfigureAwait(false);
+        await control.AskAsync<Acknowledged>(new WithdrawBridge(name), cancellation);
         return $"withdrew {name}";
     }
 }

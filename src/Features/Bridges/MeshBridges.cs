@@ -16,14 +16,14 @@ internal sealed class MeshBridges(IMeshAccess mesh) : IMeshBridges
 {
     public async Task<BridgeRow[]> BridgesAsync(CancellationToken cancellation)
     {
-        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
+        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
         return BridgeRows.Of(view, mesh.Problems);
     }
 
     public async Task<string> ExportBridgeAsync(string name, CancellationToken cancellation)
     {
         Block subnet = BridgeRows.SubnetOf(name);
-        await mesh.AskAsync<Acknowledged>(new ExportBridge(name, subnet), cancellation).ConfigureAwait(false);
+        await mesh.AskAsync<Acknowledged>(new ExportBridge(name, subnet), cancellation);
         return $"exported {name}: other hosts now route {subnet} here; 'meshnet bridge ls' there shows any obstacle";
     }
 }

@@ -28,12 +28,12 @@ internal sealed record ClientEdge(EdgeRecord Edge, string Server)
         }
 
         // Any other port of the server is one that the user forwards in some way of their own.
-        string[] addresses = await ResolveAsync(server.Host).ConfigureAwait(false);
+        string[] addresses = await ResolveAsync(server.Host);
         foreach (EdgeRecord edge in view.Edges)
         {
             int?[] ports = [0, port, edge.Port, edge.Find(view.Self)?.ClientPort];
             if (ports.Contains(server.Port)
-                && addresses.Intersect(await ResolveAsync(edge.Address).ConfigureAwait(false)).Any())
+                && addresses.Intersect(await ResolveAsync(edge.Address)).Any())
             {
                 return new(edge, server.Host);
             }
@@ -48,7 +48,7 @@ internal sealed record ClientEdge(EdgeRecord Edge, string Server)
         try
         {
             IPAddress[] found = await System.Net.Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork)
-                .WaitAsync(s_lookupTimeout).ConfigureAwait(false);
+                .WaitAsync(s_lookupTimeout);
             return [name, .. found.Select(address => $"{address}")];
         }
         catch (Exception failure) when (failure is SocketException or TimeoutException or ArgumentException)

@@ -27,9 +27,9 @@ internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisp
         RequestDelegate add = async context =>
         {
             ClientRequest request =
-                await JsonRoutes.ReadAsync(context, RequestJson.Default.ClientRequest).ConfigureAwait(false);
-            ClientConfiguration added = await clients.AddAsync(request, context.RequestAborted).ConfigureAwait(false);
-            await JsonRoutes.WriteAsync(context, added, ModelJson.Default.ClientConfiguration).ConfigureAwait(false);
+                await JsonRoutes.ReadAsync(context, RequestJson.Default.ClientRequest);
+            ClientConfiguration added = await clients.AddAsync(request, context.RequestAborted);
+            await JsonRoutes.WriteAsync(context, added, ModelJson.Default.ClientConfiguration);
         };
         routes.MapPost(ClientPaths.Local, add).Returns<ClientConfiguration>()
             .WithMetadata(new RouteBody(typeof(ClientRequest), Example))
@@ -53,12 +53,12 @@ internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisp
 
     private async Task<ClientRow[]> ListMeshWideAsync(CancellationToken cancellation)
     {
-        ClientRow[] clients = await _clients.ListAsync(cancellation).ConfigureAwait(false);
+        ClientRow[] clients = await _clients.ListAsync(cancellation);
         string[] hosts = [.. clients.Where(client => client.Traffic is null).Select(client => client.Node).Distinct()];
         ClientRow[] others = await _others.GetAsync(
             string.Join(' ', hosts),
-            async () => [.. (await Task.WhenAll(hosts.Select(host => AskAsync(host, cancellation))).ConfigureAwait(false)).SelectMany(rows => rows)],
-            cancellation).ConfigureAwait(false);
+            async () => [.. (await Task.WhenAll(hosts.Select(host => AskAsync(host, cancellation)))).SelectMany(rows => rows)],
+            cancellation);
         ILookup<(string, string), ClientTrafficRow?> traffic = others.Where(row => row.Traffic is not null).ToLookup(row => (row.Node, row.PublicKey), row => row.Traffic);
         return [.. clients.Select(client => client with { Traffic = client.Traffic ?? traffic[(client.Node, client.PublicKey)].FirstOrDefault() })];
     }
@@ -68,8 +68,7 @@ internal sealed class ClientRoutes(IMeshControl control) : IFeatureRoutes, IDisp
         try
         {
             HostResult result = await control.Hosts
-                .AskAsync(host, HostQuestion.Get(ClientPaths.Local), HostAnswers.Timeout, cancellation)
-                .ConfigureAwait(false);
+                .AskAsync(host, HostQuestion.Get(ClientPaths.Local), HostAnswers.Timeout, cancellation);
             return HostAnswers.Read(result, ModelJson.Default.ClientRowArray).Answer ?? [];
         }
         catch (ControlException)

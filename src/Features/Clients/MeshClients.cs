@@ -25,18 +25,18 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     public async Task<ClientConfiguration> AddAsync(ClientRequest request, CancellationToken cancellation)
     {
         AddClient asked = Read(request) with { Destinations = ReadDestinations(request.To) };
-        asked = Unqualify(asked, await ViewAsync(cancellation).ConfigureAwait(false));
-        (string endpoint, string? edge) = await OpenEndpointAsync(request.Endpoint, cancellation).ConfigureAwait(false);
+        asked = Unqualify(asked, await ViewAsync(cancellation));
+        (string endpoint, string? edge) = await OpenEndpointAsync(request.Endpoint, cancellation);
 
         // Not cancelled from here on: a client whose configuration nobody has would only block its name.
-        await presence.AskAsync<Acknowledged>(asked, CancellationToken.None).ConfigureAwait(false);
-        MeshView view = await ViewAsync(CancellationToken.None).ConfigureAwait(false);
+        await presence.AskAsync<Acknowledged>(asked, CancellationToken.None);
+        MeshView view = await ViewAsync(CancellationToken.None);
         ClientView client = ClientView.All(view).FirstOrDefault(client => client.Host == view.Self && client.Record.Key.Equals(asked.Key))
             ?? throw ControlException.Conflict($"client {request.Name} expired or was removed at once: try again", RefusalCode.Missing);
         bool isAdded = false;
         try
         {
-            ClientsStatus status = await AskAsync(new AwaitClients(view, client.Name), cancellation).ConfigureAwait(false);
+            ClientsStatus status = await AskAsync(new AwaitClients(view, client.Name), cancellation);
             isAdded = status.Key is not null && status.Traffic.ContainsKey(client.Name) && status.Errors.IsEmpty;
             return isAdded ? Configuration(view, client, status.Key!, endpoint) with { Edge = edge }
                 : asked.Key.Equals(status.Key) ? throw ControlException.BadRequest("this is the host's own public key: give the device's")
@@ -46,22 +46,22 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         {
             if (!isAdded)
             {
-                await presence.AskAsync<Acknowledged>(client.Revocation, CancellationToken.None).ConfigureAwait(false);
+                await presence.AskAsync<Acknowledged>(client.Revocation, CancellationToken.None);
             }
         }
     }
 
     public async Task<ClientRow[]> ListAsync(CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        ClientsStatus status = await AskAsync(new GetClientsStatus(), cancellation).ConfigureAwait(false);
+        MeshView view = await ViewAsync(cancellation);
+        ClientsStatus status = await AskAsync(new GetClientsStatus(), cancellation);
         return [.. ClientView.All(view).Select(client => Row(view, client, client.Host == view.Self ? status.Traffic.GetValueOrDefault(client.Name) : null))];
     }
 
     /// <summary>Two hosts that could not reach each other may each have added a client of this name. Both are removed.</summary>
     public async Task<string> RemoveAsync(string name, CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await ViewAsync(cancellation);
         ClientView[] named = [.. ClientView.All(view).Where(client => NameComparer.AreOne(client.Name, name))];
         if (named.Length == 0)
         {
@@ -69,8 +69,8 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         }
 
         RevokeClients revocation = new([.. named.SelectMany(client => client.Revocation.Endpoints)]);
-        await presence.AskAsync<Acknowledged>(revocation, cancellation).ConfigureAwait(false);
-        for (long since = Stopwatch.GetTimestamp(); Remaining(view, revocation) is { } left; view = await ViewAsync(cancellation).ConfigureAwait(false))
+        await presence.AskAsync<Acknowledged>(revocation, cancellation);
+        for (long since = Stopwatch.GetTimestamp(); Remaining(view, revocation) is { } left; view = await ViewAsync(cancellation))
         {
             if (Stopwatch.GetElapsedTime(since) > s_removalTimeout)
             {
@@ -80,10 +80,10 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
                     + $"If that host is gone for good, run 'meshnet node rm {ShellCommand.Word(host)}'");
             }
 
-            await Task.Delay(s_removalPoll, cancellation).ConfigureAwait(false);
+            await Task.Delay(s_removalPoll, cancellation);
         }
 
-        ClientsStatus status = await AskAsync(new AwaitClients(view, named[0].Name), cancellation).ConfigureAwait(false);
+        ClientsStatus status = await AskAsync(new AwaitClients(view, named[0].Name), cancellation);
         return status.Errors.IsEmpty ? $"removed client {named[0].Name}" : $"removed client {named[0].Name}, but: {KernelResult.Summary("; ", status.Errors)}";
     }
 
@@ -157,8 +157,8 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
     /// <summary>An edge reaches the clients' port only on a host where a client has named it.</summary>
     private async Task<(string Endpoint, string? Edge)> OpenEndpointAsync(string given, CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        if (await ClientEdge.FindAsync(view, given, IsPublic(view), port).ConfigureAwait(false)
+        MeshView view = await ViewAsync(cancellation);
+        if (await ClientEdge.FindAsync(view, given, IsPublic(view), port)
             is not var (edge, server))
         {
             return (EndpointOf(view, given), null);
@@ -168,7 +168,7 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
             $"the file of edge {edge.Name} lacks this host: run 'meshnet edge renew {edge.Name}' first",
             RefusalCode.WrongHost);
         DescribeAttribute use = new(EdgeMembers.ClientsAttribute(edge), "true");
-        await presence.AskAsync<Acknowledged>(use, cancellation).ConfigureAwait(false);
+        await presence.AskAsync<Acknowledged>(use, cancellation);
         return ($"{server}:{own.ClientPort}", edge.Name);
     }
 

@@ -61,7 +61,7 @@ internal sealed class SandboxReader(GatewayHost host) : ISandboxReader
     {
         try
         {
-            await foreach (NetworkEvent _ in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            await foreach (NetworkEvent _ in monitor.Events.ReadAllAsync())
             {
                 changed();
             }

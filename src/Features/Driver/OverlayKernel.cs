@@ -217,7 +217,7 @@ public sealed record OverlaySettings(ushort UdpPort, bool IsPolicyDryRun, bool H
 public sealed class SandboxLocator(IEngine engine) : ISandboxLocator
 {
     public async Task<int?> FindProcessAsync(string containerId) =>
-        await engine.InspectContainerAsync(containerId, CancellationToken.None).ConfigureAwait(false) is { Running: true } container
+        await engine.InspectContainerAsync(containerId, CancellationToken.None) is { Running: true } container
             ? container.ProcessId
             : null;
 }

@@ -18,8 +18,7 @@ internal static class EdgeCheck
         try
         {
             return Evaluate(await host.Daemon
-                .GetAsync(EdgeRoutes.TestPath, ModelJson.Default.EdgeRowArray, CancellationToken.None)
-                .ConfigureAwait(false));
+                .GetAsync(EdgeRoutes.TestPath, ModelJson.Default.EdgeRowArray, CancellationToken.None));
         }
         catch (CliException failure)
         {

@@ -52,7 +52,7 @@ internal sealed class EdgeKernel(OverlayHost host, IDurableStore store) : IEdgeK
     public async Task<IPAddress> ResolveAsync(string name)
     {
         IPAddress[] addresses =
-            await System.Net.Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork).ConfigureAwait(false);
+            await System.Net.Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork);
         return addresses.FirstOrDefault() ?? throw new IOException("no A record");
     }
 

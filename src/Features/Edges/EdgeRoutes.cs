@@ -46,9 +46,9 @@ internal sealed class EdgeRoutes(IMeshEdges edges) : IFeatureRoutes
     {
         RequestDelegate handler = async context =>
         {
-            T request = await JsonRoutes.ReadAsync(context, type).ConfigureAwait(false);
-            EdgeFile file = await work(request, context.RequestAborted).ConfigureAwait(false);
-            await JsonRoutes.WriteAsync(context, file, ModelJson.Default.EdgeFile).ConfigureAwait(false);
+            T request = await JsonRoutes.ReadAsync(context, type);
+            EdgeFile file = await work(request, context.RequestAborted);
+            await JsonRoutes.WriteAsync(context, file, ModelJson.Default.EdgeFile);
         };
         return routes.MapPost(path, handler).Returns<EdgeFile>();
     }

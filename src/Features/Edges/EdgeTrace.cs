@@ -50,7 +50,7 @@ internal sealed class EdgeTrace : IFeatureTrace
     {
         TraceEnd edge = ends.To;
         PortRange port = TraceTarget.ParsePort(ends.Port!);
-        (EdgeRow? tunnel, string error) = await AskAsync(hosts, edge, "edges", edge.Name).ConfigureAwait(false);
+        (EdgeRow? tunnel, string error) = await AskAsync(hosts, edge, "edges", edge.Name);
         Problem? fault = FaultOf(edge, tunnel, error);
         string place = fault?.Type == EdgeProblems.NotForwarding ? edge.Name : edge.Node;
         TraceStep first = TraceStep.Of(place, $"tunnel to {edge.Name}", tunnel?.Summary() ?? "", fault);
@@ -60,7 +60,7 @@ internal sealed class EdgeTrace : IFeatureTrace
         List<TraceStep> steps = [mayServe ? TraceStep.Of(edge.Node, first.Matter, tunnel!.Summary(), null) : first];
         if (steps[^1].Fault is null)
         {
-            steps.Add(await CheckPortAsync(hosts, edge, port).ConfigureAwait(false));
+            steps.Add(await CheckPortAsync(hosts, edge, port));
         }
 
         if (steps[^1].Fault is not null)
@@ -70,10 +70,10 @@ internal sealed class EdgeTrace : IFeatureTrace
 
         TraceEnd server = edge with { Endpoint = tunnel!.ResolvedAddress! };
         (TraceConnection? attempt, string silence) =
-            await ConnectionCheck.AskAsync(hosts, ends.From, ends.From, server, ends.Port).ConfigureAwait(false);
+            await ConnectionCheck.AskAsync(hosts, ends.From, ends.From, server, ends.Port);
         ConnectionCheck check = ConnectionCheck.Of(ends.From, server, ends.Port!, attempt, silence);
         Problem closed = EdgeProblems.Closed(edge.Name, $"{port}");
-        bool isClosed = check.Step.Fault is not null && await IsClosedAsync(hosts, edge, port).ConfigureAwait(false);
+        bool isClosed = check.Step.Fault is not null && await IsClosedAsync(hosts, edge, port);
         steps.Add(isClosed ? TraceStep.Of(edge.Name, check.Step.Matter, "", closed) : check.Step);
         steps[0] = check.Step.Fault is null ? steps[0] : first;
         if (!check.HasConnected)
@@ -81,7 +81,7 @@ internal sealed class EdgeTrace : IFeatureTrace
             return TraceRun.Report(ends, steps, [], check.Unverified);
         }
 
-        TraceStep? arrival = await CheckArrivalAsync(hosts, ends, port).ConfigureAwait(false);
+        TraceStep? arrival = await CheckArrivalAsync(hosts, ends, port);
         return arrival is null
             ? TraceRun.Report(ends, steps, [], "a host does not respond, so the server itself may have answered")
             : TraceRun.Report(ends, [.. steps, arrival], [], null);
@@ -90,7 +90,7 @@ internal sealed class EdgeTrace : IFeatureTrace
     /// <returns>Null if the host's tunnel works, or it reports no such edge.</returns>
     public static async Task<Problem?> FindFaultAsync(ITraceHosts hosts, TraceEnd at, string edge)
     {
-        (EdgeRow? tunnel, string error) = await AskAsync(hosts, at, "edges", edge).ConfigureAwait(false);
+        (EdgeRow? tunnel, string error) = await AskAsync(hosts, at, "edges", edge);
         return tunnel is null ? null : FaultOf(at with { Name = edge }, tunnel, error);
     }
 
@@ -108,14 +108,14 @@ internal sealed class EdgeTrace : IFeatureTrace
     private static async Task<bool> IsClosedAsync(ITraceHosts hosts, TraceEnd edge, PortRange port)
     {
         string route = hosts.IsPrivileged ? "edge-tests" : "edges";
-        (EdgeRow? row, _) = await AskAsync(hosts, edge, route, edge.Name).ConfigureAwait(false);
+        (EdgeRow? row, _) = await AskAsync(hosts, edge, route, edge.Name);
         return row?.ClosedPorts.Any(closed => PortRange.Parse(closed)?.Contains(port) == true) == true;
     }
 
     private static async Task<TraceStep> CheckPortAsync(ITraceHosts hosts, TraceEnd edge, PortRange port)
     {
         (IngressRow[]? rows, _) =
-            await hosts.AskAsync(edge, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
+            await hosts.AskAsync(edge, "ingress", ModelJson.Default.IngressRowArray);
         IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
 
         // The trace makes its own connection, which is newer than the last probe.
@@ -134,8 +134,7 @@ internal sealed class EdgeTrace : IFeatureTrace
         string edge = ends.To.Name;
         string matter = $"{edge} forwards {port}";
         (EdgeRow? Row, string)[] answers = await Task.WhenAll(
-            ends.Replicas!.Select(host => AskAsync(hosts, host, $"edge-visitors/{port.First}", edge)))
-            .ConfigureAwait(false);
+            ends.Replicas!.Select(host => AskAsync(hosts, host, $"edge-visitors/{port.First}", edge)));
         int entry = Array.FindIndex(answers, answer => answer.Row?.HasVisitor == true);
         if (entry >= 0)
         {
@@ -151,7 +150,7 @@ internal sealed class EdgeTrace : IFeatureTrace
         ITraceHosts hosts, TraceEnd at, string route, string edge)
     {
         (EdgeRow[]? rows, string error) =
-            await hosts.AskAsync(at, route, ModelJson.Default.EdgeRowArray).ConfigureAwait(false);
+            await hosts.AskAsync(at, route, ModelJson.Default.EdgeRowArray);
         return (rows?.FirstOrDefault(row => row.Name == edge), error);
     }
 }

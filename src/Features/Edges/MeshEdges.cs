@@ -58,15 +58,15 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
         SeedName server = ReadAddress(request.Address);
         WireGuardSecret key = PrivateKeys.Make();
         AddEdge asked = new(request.Name.ToLowerInvariant(), server.Host, (ushort)server.Port, key.ToPublic());
-        await mesh.AskAsync<EdgeRecord>(asked, CancellationToken.None).ConfigureAwait(false);
+        await mesh.AskAsync<EdgeRecord>(asked, CancellationToken.None);
         try
         {
-            return await WriteFileAsync(asked.Name, key, cancellation).ConfigureAwait(false);
+            return await WriteFileAsync(asked.Name, key, cancellation);
         }
         catch (Exception failure) when (failure is ControlException or OperationCanceledException)
         {
             // An edge whose key nobody has would only block its name.
-            await mesh.AskAsync<EdgeRecord>(new RemoveEdge(asked.Name), CancellationToken.None).ConfigureAwait(false);
+            await mesh.AskAsync<EdgeRecord>(new RemoveEdge(asked.Name), CancellationToken.None);
             throw;
         }
     }
@@ -76,14 +76,14 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
 
     public async Task<EdgeRow[]> ListAsync(ushort? port, CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        return [.. RowsOf(await AskAsync(new GetEdgesStatus(port), cancellation).ConfigureAwait(false), view)];
+        MeshView view = await ViewAsync(cancellation);
+        return [.. RowsOf(await AskAsync(new GetEdgesStatus(port), cancellation), view)];
     }
 
     public async Task<EdgeRow[]> TestAsync(CancellationToken cancellation)
     {
         long began = Stopwatch.GetTimestamp();
-        EdgesStatus status = await AskAsync(new TestEdges(), cancellation).ConfigureAwait(false);
+        EdgesStatus status = await AskAsync(new TestEdges(), cancellation);
         while (status.Edges.Any(edge => edge.IsTesting))
         {
             if (Stopwatch.GetElapsedTime(began) > s_testTimeout)
@@ -91,21 +91,20 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
                 throw ControlException.Late($"the probes have not ended within {s_testTimeout.TotalSeconds} s");
             }
 
-            await Task.Delay(s_poll, cancellation).ConfigureAwait(false);
-            status = await AskAsync(new GetEdgesStatus(), cancellation).ConfigureAwait(false);
+            await Task.Delay(s_poll, cancellation);
+            status = await AskAsync(new GetEdgesStatus(), cancellation);
         }
 
-        return [.. RowsOf(status, await ViewAsync(cancellation).ConfigureAwait(false))];
+        return [.. RowsOf(status, await ViewAsync(cancellation))];
     }
 
     public async Task<string> RemoveAsync(string name, CancellationToken cancellation)
     {
         name = name.ToLowerInvariant();
-        EdgeRecord edge = await mesh.AskAsync<EdgeRecord>(new RemoveEdge(name), cancellation).ConfigureAwait(false);
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        EdgesStatus own = await AskAsync(new AwaitEdges(view), cancellation).ConfigureAwait(false);
-        KeyReport report = await PollAsync<KeyReport>(GetKeyReport.Instance, one => Lag(one) is null, cancellation)
-            .ConfigureAwait(false);
+        EdgeRecord edge = await mesh.AskAsync<EdgeRecord>(new RemoveEdge(name), cancellation);
+        MeshView view = await ViewAsync(cancellation);
+        EdgesStatus own = await AskAsync(new AwaitEdges(view), cancellation);
+        KeyReport report = await PollAsync<KeyReport>(GetKeyReport.Instance, one => Lag(one) is null, cancellation);
         if (Lag(report) is { } unconfirmed)
         {
             throw ControlException.Late(unconfirmed.Message);
@@ -153,10 +152,10 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
 
     private async Task<EdgeFile> WriteFileAsync(string name, WireGuardSecret? key, CancellationToken cancellation)
     {
-        await PollAsync<MeshView>(GetMeshView.Instance, HasAllKeys, cancellation).ConfigureAwait(false);
-        EdgeRecord edge = await mesh.AskAsync<EdgeRecord>(new RenewEdge(name), cancellation).ConfigureAwait(false);
-        MeshView view = await ViewAsync(cancellation).ConfigureAwait(false);
-        EdgesStatus own = await AskAsync(new AwaitEdges(view), cancellation).ConfigureAwait(false);
+        await PollAsync<MeshView>(GetMeshView.Instance, HasAllKeys, cancellation);
+        EdgeRecord edge = await mesh.AskAsync<EdgeRecord>(new RenewEdge(name), cancellation);
+        MeshView view = await ViewAsync(cancellation);
+        EdgesStatus own = await AskAsync(new AwaitEdges(view), cancellation);
         if (edge.Hosts.IsEmpty || (key is not null && !own.Errors.IsEmpty))
         {
             string cause = own.Errors.FirstOrDefault("no host has published its key in time, so try again");
@@ -173,13 +172,13 @@ internal sealed class MeshEdges(IMeshAccess mesh) : IMeshEdges
         long began = Stopwatch.GetTimestamp();
         while (true)
         {
-            T answer = await mesh.AskAsync<T>(question, cancellation).ConfigureAwait(false);
+            T answer = await mesh.AskAsync<T>(question, cancellation);
             if (isComplete(answer) || Stopwatch.GetElapsedTime(began) > s_hostsTimeout)
             {
                 return answer;
             }
 
-            await Task.Delay(s_poll, cancellation).ConfigureAwait(false);
+            await Task.Delay(s_poll, cancellation);
         }
     }
 

@@ -20,10 +20,10 @@ internal static class ContainerLookup
         {
             using ContainerSide container = ContainerSide.Open(process);
             using Socket socket = container.Namespace.CreateSocket(s_resolver.AddressFamily, SocketType.Dgram);
-            await socket.ConnectAsync(s_resolver, limit.Token).ConfigureAwait(false);
-            return await AskAsync(socket, name, DnsType.A, limit.Token).ConfigureAwait(false) is [_, ..] ipv4
+            await socket.ConnectAsync(s_resolver, limit.Token);
+            return await AskAsync(socket, name, DnsType.A, limit.Token) is [_, ..] ipv4
                 ? ipv4
-                : await AskAsync(socket, name, DnsType.Aaaa, limit.Token).ConfigureAwait(false);
+                : await AskAsync(socket, name, DnsType.Aaaa, limit.Token);
         }
         catch (Exception failure) when (failure is IOException or SocketException or OperationCanceledException)
         {
@@ -41,8 +41,8 @@ internal static class ContainerLookup
         BinaryPrimitives.WriteUInt16BigEndian(message.AsSpan(end), (ushort)type);
         BinaryPrimitives.WriteUInt16BigEndian(message.AsSpan(end + sizeof(ushort)), (ushort)DnsClass.Internet);
         byte[] query = [.. DnsLookup.DiagnosisPrefix, .. message.AsSpan(0, end + sizeof(uint))];
-        await socket.SendAsync(query, limit).ConfigureAwait(false);
-        int received = await socket.ReceiveAsync(message, limit).ConfigureAwait(false);
+        await socket.SendAsync(query, limit);
+        int received = await socket.ReceiveAsync(message, limit);
         return [.. DnsLookup.Read(message.AsSpan(0, received))?.Addresses ?? []];
     }
 }

@@ -62,7 +62,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
     /// <exception cref="ControlException">An argument is invalid, or the container is on another host.</exception>
     public async Task<PolicyAnswer> ExplainAsync(string from, string to, string port, CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(cancellation);
         PortRange wanted = ParsePort(port);
         string? name = FindName(view, to);
         IPAddress? address = FindOutside(view, to);
@@ -78,8 +78,8 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         }
 
         IPAddress[] found =
-            address is null ? await ResolveAsync(endpoint, name!, cancellation).ConfigureAwait(false) : [address];
-        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
+            address is null ? await ResolveAsync(endpoint, name!, cancellation) : [address];
+        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation);
         EgressContainer? container = status.Containers.FirstOrDefault(one => one.Endpoints.Contains(endpoint.Id));
         NetworkRecord[] networks = NetworksOf(view, endpoint);
         string place = $"{wanted.Protocol}/{wanted.Numbers}";
@@ -121,13 +121,13 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
 
     private async Task<IPAddress[]> ResolveAsync(EndpointView endpoint, string name, CancellationToken cancellation)
     {
-        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation).ConfigureAwait(false);
+        EgressStatus status = await control.Service<IMeshEgress>().EgressAsync(cancellation);
         if (status.Local.With(endpoint.Id)?.ProcessId is not (> 0 and int process))
         {
             throw ControlException.NotFound($"{endpoint.Title} has no process to look {name} up in: give an address");
         }
 
-        return await ContainerLookup.FindAsync(process, name).ConfigureAwait(false);
+        return await ContainerLookup.FindAsync(process, name);
     }
 
     private Task<PolicyAnswer> AnswerAsync(HttpContext context) => ExplainAsync(

@@ -22,7 +22,7 @@ internal static class EgressObstacles
         }
 
         (StatusReport? status, _) =
-            await hosts.AskAsync(ends.From, "status", ModelJson.Default.StatusReport).ConfigureAwait(false);
+            await hosts.AskAsync(ends.From, "status", ModelJson.Default.StatusReport);
         ProblemDetail? cause = status?.ProblemDetails.Concat(status.NoticeDetails)
             .FirstOrDefault(problem => MayBlock(problem, ends));
         string repair = (cause, exit) switch

@@ -60,7 +60,7 @@ internal sealed class EgressTrace : IFeatureTrace
 
         string route = EgressApi.RouteOf(from.Endpoint, ends.To.Name, ends.Port!);
         (PolicyAnswer? answer, string error) =
-            await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer).ConfigureAwait(false);
+            await hosts.AskAsync(from, route, ModelJson.Default.PolicyAnswer);
         Problem? fault = answer switch
         {
             null when error.Contains(EgressApi.Unresolved, StringComparison.Ordinal) =>
@@ -86,7 +86,7 @@ internal sealed class EgressTrace : IFeatureTrace
         bool isMeshHost = AddressText.Address(ends.To.Endpoint) is null;
         if (isMeshHost)
         {
-            return await s_ingress.FollowAsync(ends, hosts).ConfigureAwait(false);
+            return await s_ingress.FollowAsync(ends, hosts);
         }
 
         // Otherwise any reader of the web page could scan the ports of a LAN.
@@ -95,7 +95,7 @@ internal sealed class EgressTrace : IFeatureTrace
             return TraceRun.Report(ends, [list], [], "only 'meshnet trace' connects to an outside address");
         }
 
-        return await ConnectAsync(ends, hosts, list, answer).ConfigureAwait(false);
+        return await ConnectAsync(ends, hosts, list, answer);
     }
 
     private static async Task<TraceReport> ConnectAsync(
@@ -103,10 +103,10 @@ internal sealed class EgressTrace : IFeatureTrace
     {
         TraceEnd from = ends.From;
         (TraceConnection? attempt, string silence) =
-            await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port).ConfigureAwait(false);
+            await ConnectionCheck.AskAsync(hosts, from, from, ends.To, ends.Port);
         if (attempt is { Error: { } failure, Unrouted: false } && answer.Exit is { } exit)
         {
-            Problem? broken = await EdgeTrace.FindFaultAsync(hosts, from, exit).ConfigureAwait(false);
+            Problem? broken = await EdgeTrace.FindFaultAsync(hosts, from, exit);
             broken ??= answer.ExitUnreachable ? EgressProblems.ExitDead.Raise(exit, exit) : null;
             if (broken is not null)
             {
@@ -119,7 +119,7 @@ internal sealed class EgressTrace : IFeatureTrace
         ConnectionCheck check = ConnectionCheck.Of(from, ends.To, ends.Port!, attempt, silence);
         string? passed = attempt is { Unrouted: true } ? null : answer.Exit;
         TraceStep connection =
-            await EgressObstacles.ExplainAsync(hosts, ends, check.Step, passed).ConfigureAwait(false);
+            await EgressObstacles.ExplainAsync(hosts, ends, check.Step, passed);
         return TraceRun.Report(ends, [list, connection], [], check.Unverified);
     }
 

@@ -23,10 +23,9 @@ internal sealed class ExposeRoutes(IExposures exposures) : IFeatureRoutes
 
     private async Task ExposeAsync(HttpContext context)
     {
-        ExposeRequest request = await JsonRoutes.ReadAsync(context, RequestJson.Default.ExposeRequest)
-            .ConfigureAwait(false);
-        ExposeResult result = await exposures.ExposeAsync(request, context.RequestAborted).ConfigureAwait(false);
-        await JsonRoutes.WriteAsync(context, result, ModelJson.Default.ExposeResult).ConfigureAwait(false);
+        ExposeRequest request = await JsonRoutes.ReadAsync(context, RequestJson.Default.ExposeRequest);
+        ExposeResult result = await exposures.ExposeAsync(request, context.RequestAborted);
+        await JsonRoutes.WriteAsync(context, result, ModelJson.Default.ExposeResult);
     }
 }
 

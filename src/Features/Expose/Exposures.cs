@@ -20,8 +20,8 @@ internal sealed class Exposures(IMeshAccess presence) : IExposures
 
     public async Task<ExposeResult> ExposeAsync(ExposeRequest request, CancellationToken cancellation)
     {
-        EndpointBound bound = await presence.AskAsync<EndpointBound>(Read(request), cancellation).ConfigureAwait(false);
-        (MeshView view, ExposeStatus status) = await FollowAsync(cancellation).ConfigureAwait(false);
+        EndpointBound bound = await presence.AskAsync<EndpointBound>(Read(request), cancellation);
+        (MeshView view, ExposeStatus status) = await FollowAsync(cancellation);
         if (view.Networks.GetValueOrDefault(bound.Network) is not { } network || network.Endpoints.GetValueOrDefault(bound.Endpoint) is not { } endpoint)
         {
             throw ControlException.Conflict($"network {request.Network} was withdrawn or removed at the same time: try again", RefusalCode.Missing);
@@ -35,9 +35,9 @@ internal sealed class Exposures(IMeshAccess presence) : IExposures
 
     public async Task<string> UnexposeAsync(string network, CancellationToken cancellation)
     {
-        await presence.AskAsync<Acknowledged>(new UnexposeNetwork(network), cancellation).ConfigureAwait(false);
+        await presence.AskAsync<Acknowledged>(new UnexposeNetwork(network), cancellation);
         string done = $"this host has no address in network {network}";
-        Require((await FollowAsync(cancellation).ConfigureAwait(false)).Status, network, done);
+        Require((await FollowAsync(cancellation)).Status, network, done);
         return done;
     }
 
@@ -63,10 +63,9 @@ internal sealed class Exposures(IMeshAccess presence) : IExposures
 
     private async Task<(MeshView View, ExposeStatus Status)> FollowAsync(CancellationToken cancellation)
     {
-        MeshView view = await presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
+        MeshView view = await presence.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
         ExposeStatus status = await presence
-            .AskAsync<ExposeActor, ExposeStatus>("the expose actor", new AwaitExposures(view), cancellation)
-            .ConfigureAwait(false);
+            .AskAsync<ExposeActor, ExposeStatus>("the expose actor", new AwaitExposures(view), cancellation);
         return (view, status);
     }
 }

@@ -61,8 +61,7 @@ public static class GatewayFeature
         // The doctor works without a daemon, so it asks the engine for processes, and waits while containers start.
         HostFirewall firewall = new(host.Gateway, host.Engine) { EngineTimeout = TimeSpan.FromSeconds(15) };
         await firewall.RefreshAsync(async (id, limit) =>
-            (await host.Engine.InspectContainerAsync(id, limit).ConfigureAwait(false))?.ProcessId)
-            .ConfigureAwait(false);
+            (await host.Engine.InspectContainerAsync(id, limit))?.ProcessId);
         try
         {
             FirewallState state = firewall.Read(host.Mesh.OpenIngress);

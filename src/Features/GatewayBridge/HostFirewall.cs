@@ -43,14 +43,14 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         List<int> senders = [];
         try
         {
-            network = await engine.InspectNetworkAsync(DockerBridge, limit.Token).ConfigureAwait(false);
+            network = await engine.InspectNetworkAsync(DockerBridge, limit.Token);
 
             // Swarm's own sandbox is listed too, but is no container. A container that is joining has no id yet.
             foreach (EngineAttachment attachment in (network?.Attachments ?? []).Where(one => one.ContainerId.All(char.IsAsciiHexDigit)))
             {
                 if (senders.Count < SendersMax
                     && attachment.ContainerId.Length > 0
-                    && await findProcess(attachment.ContainerId, limit.Token).ConfigureAwait(false) is > 0 and int id)
+                    && await findProcess(attachment.ContainerId, limit.Token) is > 0 and int id)
                 {
                     senders.Add(id);
                 }

@@ -28,7 +28,7 @@ public sealed class HostRoutes : IHostRoutes, ISubnetReserver
     {
         using NetworkNamespace current = NetworkNamespace.OpenCurrent();
         using NetworkMonitor monitor = NetworkMonitor.OpenForRoutes(current, watchIPv6: true);
-        await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync(cancellation).ConfigureAwait(false))
+        await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync(cancellation))
         {
             if (happened is NetworkEvent.RoutesChanged or NetworkEvent.LinkDeleted
                 or NetworkEvent.LinkChanged { Link.IsUp: false } or NetworkEvent.EventsLost)

@@ -32,8 +32,8 @@ internal sealed class ImportRoutes(IMeshControl control) : IFeatureRoutes
 
     private async Task<MeshUsage> ReadAsync(CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
-        MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(cancellation);
+        MembershipView members = await control.MembersAsync(cancellation);
         Dictionary<string, NetworkRow> rows = Rows.Networks(view).ToDictionary(row => row.Id);
         IEnumerable<HostSubnetRow> subnets =
             from host in view.Taken

@@ -14,14 +14,14 @@ internal sealed class ArrivalCheck(ITraceHosts hosts, TraceEnds ends, IngressCon
     private const int Tries = 5;
 
     public static async Task<ArrivalCheck> BeginAsync(ITraceHosts hosts, TraceEnds ends) =>
-        new(hosts, ends, await ListAsync(hosts, ends).ConfigureAwait(false));
+        new(hosts, ends, await ListAsync(hosts, ends));
 
     /// <returns>Null if a host that may have got the connection cannot tell.</returns>
     public async Task<bool?> HasArrivedAsync()
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
-            IngressConnections?[] after = await ListAsync(hosts, ends).ConfigureAwait(false);
+            IngressConnections?[] after = await ListAsync(hosts, ends);
             if (before.Zip(after, HasNew).Contains(true))
             {
                 return true;
@@ -43,8 +43,7 @@ internal sealed class ArrivalCheck(ITraceHosts hosts, TraceEnds ends, IngressCon
     {
         string route = $"ingress-connections/{TraceTarget.ParsePort(ends.Port!).First}";
         (IngressConnections? Answer, string)[] answers = await Task.WhenAll(
-            ends.Replicas!.Select(host => hosts.AskAsync(host, route, ModelJson.Default.IngressConnections)))
-            .ConfigureAwait(false);
+            ends.Replicas!.Select(host => hosts.AskAsync(host, route, ModelJson.Default.IngressConnections)));
         return [.. answers.Select(one => one.Answer)];
     }
 }

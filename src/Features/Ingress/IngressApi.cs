@@ -33,7 +33,7 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
 
     private async Task<MeshIngressRow[]> IngressAsync(CancellationToken cancellation)
     {
-        IngressRow[] ports = await _own.IngressAsync(cancellation).ConfigureAwait(false);
+        IngressRow[] ports = await _own.IngressAsync(cancellation);
         if (ports.Length == 0)
         {
             return [];
@@ -41,8 +41,7 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
 
         List<(string Host, IngressRow[]? Ports)> hosts = [];
         await foreach (HostResult result in control.Hosts
-            .AskAllAsync(HostQuestion.Get("/meshnet/ingress"), HostAnswers.Timeout, cancellation)
-            .ConfigureAwait(false))
+            .AskAllAsync(HostQuestion.Get("/meshnet/ingress"), HostAnswers.Timeout, cancellation))
         {
             hosts.Add((result.Host.Name, HostAnswers.Read(result, ModelJson.Default.IngressRowArray).Answer));
         }

@@ -94,7 +94,7 @@ internal sealed class IngressTrace : IFeatureTrace
     {
         TraceEnd entry = ends.To;
         (IngressRow[]? rows, string error) =
-            await hosts.AskAsync(entry, "ingress", ModelJson.Default.IngressRowArray).ConfigureAwait(false);
+            await hosts.AskAsync(entry, "ingress", ModelJson.Default.IngressRowArray);
         PortRange port = TraceTarget.ParsePort(ends.Port!);
         IngressRow? row = rows?.FirstOrDefault(one => PortRange.Parse(one.Port)?.Contains(port) == true);
         string state = row is { Open: false, Edges: [string edge, ..] }
@@ -111,7 +111,7 @@ internal sealed class IngressTrace : IFeatureTrace
         string? unverified = row?.Unverified;
         foreach (TraceEnd client in new[] { entry, ends.From }.Distinct().TakeWhile(_ => steps[^1].Fault is null))
         {
-            ConnectionCheck check = await ConnectAsync(ends, client, hosts).ConfigureAwait(false);
+            ConnectionCheck check = await ConnectAsync(ends, client, hosts);
             steps.Add(check.Step);
             unverified ??= check.Unverified;
         }
@@ -122,9 +122,9 @@ internal sealed class IngressTrace : IFeatureTrace
     private static async Task<ConnectionCheck> ConnectAsync(TraceEnds ends, TraceEnd client, ITraceHosts hosts)
     {
         TraceEnd entry = ends.To;
-        ArrivalCheck arrival = await ArrivalCheck.BeginAsync(hosts, ends).ConfigureAwait(false);
+        ArrivalCheck arrival = await ArrivalCheck.BeginAsync(hosts, ends);
         (TraceConnection? attempt, string silence) =
-            await ConnectionCheck.AskAsync(hosts, client, client, entry, ends.Port).ConfigureAwait(false);
+            await ConnectionCheck.AskAsync(hosts, client, client, entry, ends.Port);
         ConnectionCheck check = ConnectionCheck.Of(client, entry, ends.Port!, attempt, silence);
         if (!check.HasConnected)
         {
@@ -133,7 +133,7 @@ internal sealed class IngressTrace : IFeatureTrace
 
         string reason = $"answers {client.Name}, but no container of its service got that connection";
         Problem stray = PortFails.Raise(entry.Node, (ends.Port!, entry.Node, reason));
-        return await arrival.HasArrivedAsync().ConfigureAwait(false) switch
+        return await arrival.HasArrivedAsync() switch
         {
             true => check,
             false => new(TraceStep.Of(entry.Node, check.Step.Matter, "", stray)),

@@ -25,23 +25,22 @@ internal sealed class MeshIngress(IMeshAccess mesh) : IMeshIngress
 
     public async Task<IngressRow[]> IngressAsync(CancellationToken cancellation)
     {
-        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
-        IngressStatus status = await StatusAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
+        IngressStatus status = await StatusAsync(cancellation);
         if (view.Edges.IsEmpty)
         {
             return IngressRows.WithCrashes(IngressRows.Of(status, view, mesh.Problems), view);
         }
 
         EdgesStatus edges = await mesh
-            .AskAsync<EdgesActor, EdgesStatus>("the edges' actor", new GetEdgesStatus(), cancellation)
-            .ConfigureAwait(false);
+            .AskAsync<EdgesActor, EdgesStatus>("the edges' actor", new GetEdgesStatus(), cancellation);
         IEnumerable<IngressRow> rows = status.Ports.Select(port => EdgePortRows.Of(port, edges, view, mesh.Problems));
         return IngressRows.WithCrashes(rows, view);
     }
 
     public async Task<IngressConnections> ArrivalsAsync(PortRange port, CancellationToken cancellation)
     {
-        IngressStatus status = await StatusAsync(cancellation).ConfigureAwait(false);
+        IngressStatus status = await StatusAsync(cancellation);
         (IPAddress Address, int Port)[] servers =
         [
             .. from route in status.Ports.Select(one => one.Route)

@@ -48,7 +48,7 @@ public sealed class PathProbes(OverlayHost host, int vxlanPort) : IProbeSockets
         ProbeTarget to = probes[0].Target;
         using NetworkNamespace? inside = OpenTunnel(to);
         Echo echo = new(inside ?? host.Namespace, to.Source) { Timeout = timeout };
-        TimeSpan?[] replies = await echo.SendAsync(to.To, [.. probes.Select(probe => probe.Bytes)], CancellationToken.None).ConfigureAwait(false);
+        TimeSpan?[] replies = await echo.SendAsync(to.To, [.. probes.Select(probe => probe.Bytes)], CancellationToken.None);
         return [.. probes.Where((_, index) => replies[index] is not null).Select(probe => probe.Bytes)];
     }
 

@@ -20,20 +20,19 @@ internal sealed class MeshPolicy(IMeshAccess mesh) : IMeshPolicy
     public const string Actor = "the recorder of connections";
 
     public async Task<PolicyRow[]> PolicyAsync(CancellationToken cancellation) =>
-        (await ReadAsync(cancellation).ConfigureAwait(false)).Rows(mesh.Settings.ExitFor);
+        (await ReadAsync(cancellation)).Rows(mesh.Settings.ExitFor);
 
     public async Task<ContainerAccess[]> ConnectionsAsync(CancellationToken cancellation) =>
-        (await ReadAsync(cancellation).ConfigureAwait(false)).Containers();
+        (await ReadAsync(cancellation)).Containers();
 
     /// <summary>The egress actor is asked first, which makes it add its latest counts to the history.</summary>
     private async Task<PolicyReport> ReadAsync(CancellationToken cancellation)
     {
-        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation).ConfigureAwait(false);
-        EgressStatus egress = await new MeshEgress(mesh).EgressAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
+        EgressStatus egress = await new MeshEgress(mesh).EgressAsync(cancellation);
         GetConnectionHistory question = new(ReadsKernel: true);
         RecordedConnections history = await mesh
-            .AskAsync<ConnectionsActor, RecordedConnections>(Actor, question, cancellation)
-            .ConfigureAwait(false);
+            .AskAsync<ConnectionsActor, RecordedConnections>(Actor, question, cancellation);
         return new(view, egress, history) { Problems = mesh.Problems };
     }
 }

@@ -64,14 +64,14 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
     private async Task<(string Host, T[]? Rows)[]> AskAsync<T>(
         IEnumerable<NodeId> hosts, string route, JsonTypeInfo<T[]> type, CancellationToken cancellation)
     {
-        MembershipView members = await control.MembersAsync(cancellation).ConfigureAwait(false);
+        MembershipView members = await control.MembersAsync(cancellation);
         IEnumerable<Task<HostResult>> questions =
             from host in hosts
             where members.Members.GetValueOrDefault(host) is { Status: not MemberStatus.Left }
             select control.Hosts.AskAsync($"{host}", HostQuestion.Get(route), HostAnswers.Timeout, cancellation);
         return
         [
-            .. (await Task.WhenAll(questions).ConfigureAwait(false))
+            .. (await Task.WhenAll(questions))
                 .Select(result => (result.Host.Name, HostAnswers.Read(result, type).Answer))
                 .OrderBy(host => host.Name, StringComparer.Ordinal),
         ];
@@ -79,10 +79,9 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
 
     private async Task<ConnectionReport> ConnectionsAsync(CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(cancellation);
         (string Host, ContainerAccess[]? Rows)[] hosts =
-            await AskAsync(HostsIn(view), "/meshnet/connections", ModelJson.Default.ContainerAccessArray, cancellation)
-                .ConfigureAwait(false);
+            await AskAsync(HostsIn(view), "/meshnet/connections", ModelJson.Default.ContainerAccessArray, cancellation);
         IEnumerable<VirtualIpRow> virtualIps =
             from network in view.Networks.Values
             where !network.IsIpamOnly
@@ -107,22 +106,21 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
         CancellationToken cancellation = context.RequestAborted;
         foreach (IFeaturePolicy part in Parts)
         {
-            if (await part.ExplainAsync(control, from, to, port, cancellation).ConfigureAwait(false) is { } answer)
+            if (await part.ExplainAsync(control, from, to, port, cancellation) is { } answer)
             {
                 return answer;
             }
         }
 
-        return PolicyQuestion.Answer(await control.ViewAsync(cancellation).ConfigureAwait(false), from, to, port);
+        return PolicyQuestion.Answer(await control.ViewAsync(cancellation), from, to, port);
     }
 
     private async Task<RefusalReport> RefusalsAsync(CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation).ConfigureAwait(false);
+        MeshView view = await control.ViewAsync(cancellation);
         NodeId[] owners = [.. view.Networks.Values.SelectMany(WithPolicy).Select(endpoint => endpoint.Owner)];
         (string Host, PolicyRow[]? Rows)[] hosts =
-            await AskAsync(HostsIn(view), "/meshnet/policy", ModelJson.Default.PolicyRowArray, cancellation)
-                .ConfigureAwait(false);
+            await AskAsync(HostsIn(view), "/meshnet/policy", ModelJson.Default.PolicyRowArray, cancellation);
         RefusalRow[] refusals =
         [
             .. from host in hosts

@@ -30,7 +30,7 @@ internal sealed class DatagramRelay(
         {
             try
             {
-                SocketReceiveMessageFromResult got = await listener.ReceiveMessageFromAsync(datagram, SocketFlags.None, anySource).ConfigureAwait(false);
+                SocketReceiveMessageFromResult got = await listener.ReceiveMessageFromAsync(datagram, SocketFlags.None, anySource);
                 Relay((IPEndPoint)got.RemoteEndPoint, got.PacketInformation.Address, datagram.AsSpan(0, got.ReceivedBytes));
             }
             catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
@@ -116,7 +116,7 @@ internal sealed class DatagramRelay(
         {
             while (true)
             {
-                int length = await session.ReceiveAsync(answer).ConfigureAwait(false);
+                int length = await session.ReceiveAsync(answer);
                 if (listener.AddressFamily == AddressFamily.InterNetwork)
                 {
                     listener.SendTo(answer.AsSpan(0, length), client);
@@ -155,7 +155,7 @@ internal sealed class DatagramRelay(
 
         public async ValueTask<int> ReceiveAsync(Memory<byte> answer)
         {
-            int length = await _socket.ReceiveAsync(answer, _idle.Token).ConfigureAwait(false);
+            int length = await _socket.ReceiveAsync(answer, _idle.Token);
             _idle.CancelAfter(s_idleTimeout);
             return length;
         }

@@ -152,7 +152,7 @@ internal sealed class ProxyListener : IDisposable
             Socket client;
             try
             {
-                client = await _socket.AcceptAsync().ConfigureAwait(false);
+                client = await _socket.AcceptAsync();
             }
             catch (Exception ended) when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
             {
@@ -161,7 +161,7 @@ internal sealed class ProxyListener : IDisposable
             catch (SocketException)
             {
                 // The client has already disconnected, or file descriptors are temporarily exhausted.
-                await Task.Delay(TimeSpan.FromMilliseconds(10)).ConfigureAwait(false);
+                await Task.Delay(TimeSpan.FromMilliseconds(10));
                 continue;
             }
 
@@ -172,7 +172,7 @@ internal sealed class ProxyListener : IDisposable
     private async Task ProxyAsync(Socket client)
     {
         using RateLimitLease slot = ConnectionLimit.Slots.AttemptAcquire();
-        using Socket? server = slot.IsAcquired ? await ConnectAsync(client).ConfigureAwait(false) : null;
+        using Socket? server = slot.IsAcquired ? await ConnectAsync(client) : null;
         if (server is null)
         {
             Refuse(client);
@@ -181,7 +181,7 @@ internal sealed class ProxyListener : IDisposable
 
         using (client)
         {
-            await SocketRelay.RunAsync(client, server).ConfigureAwait(false);
+            await SocketRelay.RunAsync(client, server);
         }
     }
 
@@ -196,11 +196,11 @@ internal sealed class ProxyListener : IDisposable
     private async Task<Socket?> ConnectAsync(Socket client)
     {
         bool mayRetry = _route.MayRetry;
-        Socket? server = await ConnectToAnyAsync(client).ConfigureAwait(false);
+        Socket? server = await ConnectToAnyAsync(client);
         for (int retry = 0; server is null && mayRetry && retry < RefusalRetry.RetriesMax; retry++)
         {
-            await Task.Delay(RefusalRetry.Interval).ConfigureAwait(false);
-            server = await ConnectToAnyAsync(client).ConfigureAwait(false);
+            await Task.Delay(RefusalRetry.Interval);
+            server = await ConnectToAnyAsync(client);
         }
 
         return server;
@@ -215,7 +215,7 @@ internal sealed class ProxyListener : IDisposable
         while (left.Count > 0)
         {
             IngressTarget target = left[Random.Shared.Next(left.Count)];
-            if (await SocketRelay.ConnectAsync(_host, source.Address, target).ConfigureAwait(false) is { } socket)
+            if (await SocketRelay.ConnectAsync(_host, source.Address, target) is { } socket)
             {
                 return socket;
             }

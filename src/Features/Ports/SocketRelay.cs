@@ -22,7 +22,7 @@ internal static class SocketRelay
             socket = host.CreateSocket(target.Address.AddressFamily, SocketType.Stream);
             ProxySource.Choose(socket, client, target);
             using CancellationTokenSource limit = new(s_connectTimeout);
-            await socket.ConnectAsync(target.Address, target.Port, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(target.Address, target.Port, limit.Token);
             return socket;
         }
         catch (Exception unreached) when (unreached is SocketException or OperationCanceledException or SystemCallException or ObjectDisposedException)
@@ -43,7 +43,7 @@ internal static class SocketRelay
     {
         try
         {
-            await CopyAsync(from, to).ConfigureAwait(false);
+            await CopyAsync(from, to);
         }
         catch (Exception broken) when (broken is SocketException or ObjectDisposedException)
         {
@@ -58,11 +58,11 @@ internal static class SocketRelay
         while (true)
         {
             // A zero-byte read, so that an idle connection holds no buffer.
-            await from.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
+            await from.ReceiveAsync(Memory<byte>.Empty);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
             try
             {
-                int read = await from.ReceiveAsync(buffer).ConfigureAwait(false);
+                int read = await from.ReceiveAsync(buffer);
                 if (read == 0)
                 {
                     to.Shutdown(SocketShutdown.Send);
@@ -71,7 +71,7 @@ internal static class SocketRelay
 
                 for (int sent = 0; sent < read;)
                 {
-                    sent += await to.SendAsync(buffer.AsMemory(sent, read - sent)).ConfigureAwait(false);
+                    sent += await to.SendAsync(buffer.AsMemory(sent, read - sent));
                 }
             }
             finally

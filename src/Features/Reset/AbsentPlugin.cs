@@ -41,7 +41,7 @@ public sealed class AbsentPlugin : IAsyncDisposable
                 new PluginServerOptions { SocketPath = settings.PluginSocket },
                 new PluginHandler(new PluginCalls(plugin, Timeout), AddressProbe.FindHereAsync),
                 (method, defect) => system.Log.Error(defect, "the call {0} failed because of a bug", method),
-                cancellation).ConfigureAwait(false);
+                cancellation);
             return new(log, system, server);
         }
         catch (PluginSocketException taken)
@@ -55,8 +55,8 @@ public sealed class AbsentPlugin : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _server.DisposeAsync().ConfigureAwait(false);
-        await _system.Terminate().ConfigureAwait(false);
+        await _server.DisposeAsync();
+        await _system.Terminate();
         _system.Dispose();
         _log.Dispose();
     }

@@ -19,14 +19,14 @@ public static class ContainerTables
         try
         {
             HashSet<string> ours =
-                [.. (await engine.ListNetworksAsync(cancellation).ConfigureAwait(false)).Where(network => network.Driver == EngineNames.Driver).Select(network => network.Id)];
-            foreach (EngineContainer container in await engine.ListContainersAsync(cancellation).ConfigureAwait(false))
+                [.. (await engine.ListNetworksAsync(cancellation)).Where(network => network.Driver == EngineNames.Driver).Select(network => network.Id)];
+            foreach (EngineContainer container in await engine.ListContainersAsync(cancellation))
             {
                 bool hasList = container.Labels.ContainsKey(EgressList.Label) && container.NetworkMode != "host";
                 bool isOnMesh =
                     container.Labels.ContainsKey(EngineNames.NetworkLabel) || container.Networks.Any(ours.Contains);
                 if ((hasList || isOnMesh)
-                    && await engine.InspectContainerAsync(container.Id, cancellation).ConfigureAwait(false) is { Running: true } running)
+                    && await engine.InspectContainerAsync(container.Id, cancellation) is { Running: true } running)
                 {
                     Remove(running, objects, removed, failures);
                 }

@@ -46,7 +46,7 @@ public static class DaemonProcess
                 throw new CliException($"the daemon, process {process}, is still running {Timeout.TotalSeconds:0} s after it was told to stop: stop it first");
             }
 
-            await Task.Delay(Pause, cancellation).ConfigureAwait(false);
+            await Task.Delay(Pause, cancellation);
         }
 
         return $"stopped the daemon, process {process}";

@@ -17,7 +17,7 @@ public sealed class EngineNetworks(EngineAdapter engine)
     {
         try
         {
-            ImmutableArray<EngineNetwork> networks = await ListAsync(cancellation).ConfigureAwait(false);
+            ImmutableArray<EngineNetwork> networks = await ListAsync(cancellation);
             return [.. networks.SelectMany(network => network.Attachments).Select(attachment => attachment.ContainerName).Distinct().Order(StringComparer.Ordinal)];
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
@@ -34,9 +34,9 @@ public sealed class EngineNetworks(EngineAdapter engine)
         List<string> done = [];
         try
         {
-            foreach (EngineNetwork network in await ListAsync(cancellation).ConfigureAwait(false))
+            foreach (EngineNetwork network in await ListAsync(cancellation))
             {
-                await DisconnectAsync(network, done, cancellation).ConfigureAwait(false);
+                await DisconnectAsync(network, done, cancellation);
             }
         }
         catch (EngineException failure)
@@ -52,21 +52,20 @@ public sealed class EngineNetworks(EngineAdapter engine)
     {
         try
         {
-            foreach (EngineNetwork network in await ListAsync(cancellation).ConfigureAwait(false))
+            foreach (EngineNetwork network in await ListAsync(cancellation))
             {
-                await TryAsync($"network {network.Name} of this engine", () => RemoveAsync(network, cancellation)).ConfigureAwait(false);
+                await TryAsync($"network {network.Name} of this engine", () => RemoveAsync(network, cancellation));
             }
 
-            foreach (EngineNetwork other in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false))
+            foreach (EngineNetwork other in await engine.ListNetworksAsync(cancellation))
             {
                 if (other is { Driver: not EngineNames.Driver, IpamDriver: EngineNames.Driver })
                 {
-                    await TryAsync($"network {other.Name}", () => RemoveIpamOnlyAsync(other.Id, cancellation))
-                        .ConfigureAwait(false);
+                    await TryAsync($"network {other.Name}", () => RemoveIpamOnlyAsync(other.Id, cancellation));
                 }
             }
 
-            await TryAsync("network docker_gwbridge", RemoveGatewayAsync).ConfigureAwait(false);
+            await TryAsync("network docker_gwbridge", RemoveGatewayAsync);
         }
         catch (EngineException away) when (away.Fault == EngineFault.Unreachable)
         {
@@ -80,10 +79,10 @@ public sealed class EngineNetworks(EngineAdapter engine)
     private async Task<ImmutableArray<EngineNetwork>> ListAsync(CancellationToken cancellation)
     {
         ImmutableArray<EngineNetwork>.Builder networks = ImmutableArray.CreateBuilder<EngineNetwork>();
-        foreach (EngineNetwork network in await engine.ListNetworksAsync(cancellation).ConfigureAwait(false))
+        foreach (EngineNetwork network in await engine.ListNetworksAsync(cancellation))
         {
             if (network.Driver == EngineNames.Driver
-                && await engine.InspectNetworkAsync(network.Id, cancellation).ConfigureAwait(false) is { } whole)
+                && await engine.InspectNetworkAsync(network.Id, cancellation) is { } whole)
             {
                 networks.Add(whole);
             }
@@ -98,7 +97,7 @@ public sealed class EngineNetworks(EngineAdapter engine)
         {
             // An endpoint without a container is identified by its name.
             string target = attachment.ContainerId.Length == 0 ? attachment.ContainerName : attachment.ContainerId;
-            await engine.DisconnectAsync(network.Id, target, cancellation).ConfigureAwait(false);
+            await engine.DisconnectAsync(network.Id, target, cancellation);
             done.Add($"disconnected {attachment.ContainerName} from network {network.Name}; "
                 + "to use a mesh again, recreate it");
         }
@@ -106,18 +105,18 @@ public sealed class EngineNetworks(EngineAdapter engine)
 
     private async Task RemoveAsync(EngineNetwork network, CancellationToken cancellation)
     {
-        await DisconnectAsync(network, _removed, cancellation).ConfigureAwait(false);
-        await engine.RemoveNetworkAsync(network.Id, cancellation).ConfigureAwait(false);
+        await DisconnectAsync(network, _removed, cancellation);
+        await engine.RemoveNetworkAsync(network.Id, cancellation);
         _removed.Add($"removed network {network.Name} from this engine");
     }
 
     /// <summary>Another driver's running containers work without MeshNet, so they are not disconnected.</summary>
     private async Task RemoveIpamOnlyAsync(string id, CancellationToken cancellation)
     {
-        EngineNetwork? network = await engine.InspectNetworkAsync(id, cancellation).ConfigureAwait(false);
+        EngineNetwork? network = await engine.InspectNetworkAsync(id, cancellation);
         if (network is { Attachments.IsEmpty: true })
         {
-            await RemoveAsync(network, cancellation).ConfigureAwait(false);
+            await RemoveAsync(network, cancellation);
         }
         else if (network is not null)
         {
@@ -130,7 +129,7 @@ public sealed class EngineNetworks(EngineAdapter engine)
 
     private async Task RemoveGatewayAsync()
     {
-        if (await new DockerGateway(engine).RemoveOwnAsync().ConfigureAwait(false))
+        if (await new DockerGateway(engine).RemoveOwnAsync())
         {
             _removed.Add("removed network docker_gwbridge from this engine");
         }
@@ -140,7 +139,7 @@ public sealed class EngineNetworks(EngineAdapter engine)
     {
         try
         {
-            await step().ConfigureAwait(false);
+            await step();
         }
         catch (EngineException error) when (error.Fault != EngineFault.Unreachable)
         {

@@ -29,13 +29,13 @@ public sealed class MeshDeparture(
             EndpointRow[] own = await RetryAsync(
                 async limit =>
                 {
-                    status = await ReadStatusAsync(daemon, limit).ConfigureAwait(false);
-                    return await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, limit).ConfigureAwait(false);
+                    status = await ReadStatusAsync(daemon, limit);
+                    return await daemon.GetAsync("/meshnet/endpoints", ModelJson.Default.EndpointRowArray, limit);
                 },
-                cancellation).ConfigureAwait(false);
+                cancellation);
             EndpointRow[] local = [.. own.Where(endpoint => endpoint.Node == status!.Node)];
-            await WarnAsync(local, cancellation).ConfigureAwait(false);
-            await ReleaseAsync(daemon, local).ConfigureAwait(false);
+            await WarnAsync(local, cancellation);
+            await ReleaseAsync(daemon, local);
             Answer left = await RetryAsync(limit => LeaveAsync(daemon, limit), CancellationToken.None);
 
             // The further lines are about networks that the reset removes.
@@ -55,7 +55,7 @@ public sealed class MeshDeparture(
             {
                 // A host that has left, or is about to be reset, has nothing to save, and the daemon may be stuck in its start.
                 started.Kill();
-                await started.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+                await started.WaitForExitAsync(CancellationToken.None);
             }
         }
     }
@@ -66,18 +66,18 @@ public sealed class MeshDeparture(
     /// <summary>Containers that still use the mesh by now are attached by label, unknown to Docker.</summary>
     private static async Task<Answer> LeaveAsync(DaemonClient daemon, CancellationToken cancellation)
     {
-        if (await ReadStatusAsync(daemon, cancellation).ConfigureAwait(false) is { State: HostState.Removed })
+        if (await ReadStatusAsync(daemon, cancellation) is { State: HostState.Removed })
         {
             return new("this host was removed from its mesh already");
         }
 
         try
         {
-            return await daemon.PostAsync("/meshnet/leave", cancellation).ConfigureAwait(false);
+            return await daemon.PostAsync("/meshnet/leave", cancellation);
         }
         catch (CliException refusal) when (refusal.Reason == "in-use")
         {
-            await daemon.PostAsync("/meshnet/detach", cancellation).ConfigureAwait(false);
+            await daemon.PostAsync("/meshnet/detach", cancellation);
             throw;
         }
     }
@@ -94,12 +94,12 @@ public sealed class MeshDeparture(
             {
                 try
                 {
-                    return await request(limit.Token).ConfigureAwait(false);
+                    return await request(limit.Token);
                 }
                 catch (CliException refused)
                 {
                     last = refused;
-                    await Task.Delay(Pause, limit.Token).ConfigureAwait(false);
+                    await Task.Delay(Pause, limit.Token);
                 }
             }
         }
@@ -118,7 +118,7 @@ public sealed class MeshDeparture(
             if (!Console.IsInputRedirected)
             {
                 output.WriteLine($"press Ctrl-C within {TimeToAbort.TotalSeconds:0} s to keep them connected");
-                await Task.Delay(TimeToAbort, cancellation).ConfigureAwait(false);
+                await Task.Delay(TimeToAbort, cancellation);
             }
         }
     }
@@ -126,7 +126,7 @@ public sealed class MeshDeparture(
     private async Task ReleaseAsync(DaemonClient daemon, EndpointRow[] own)
     {
         CancellationToken cancellation = CancellationToken.None;
-        foreach (string line in await networks.DisconnectAsync(cancellation).ConfigureAwait(false))
+        foreach (string line in await networks.DisconnectAsync(cancellation))
         {
             output.WriteLine(line);
         }
@@ -135,7 +135,7 @@ public sealed class MeshDeparture(
             .Union(own.Where(endpoint => endpoint.IsClient)
                 .Select(client => $"{ClientPaths.Local}/{Uri.EscapeDataString(client.Name)}")))
         {
-            output.WriteLine((await RetryAsync(limit => daemon.DeleteAsync(route, limit), cancellation).ConfigureAwait(false)).Message);
+            output.WriteLine((await RetryAsync(limit => daemon.DeleteAsync(route, limit), cancellation)).Message);
         }
     }
 }

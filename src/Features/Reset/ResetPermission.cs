@@ -13,13 +13,13 @@ public static class ResetPermission
     /// <returns>Null, or why <c>--force</c> is needed.</returns>
     public static async Task<string?> RefusalReasonAsync(MeshNetSettings settings, EngineNetworks networks, CancellationToken cancellation)
     {
-        if (await MemberOfAsync(settings, cancellation).ConfigureAwait(false) is { } membership)
+        if (await MemberOfAsync(settings, cancellation) is { } membership)
         {
             return $"{membership}: run 'meshnet leave' first, which hands this host's addresses to the others. "
                 + "With --force it is reset anyway, and its addresses stay unusable until 'meshnet node rm'";
         }
 
-        string[] attached = [.. await networks.AttachedAsync(cancellation).ConfigureAwait(false)];
+        string[] attached = [.. await networks.AttachedAsync(cancellation)];
         return attached.Length == 0
             ? null
             : $"containers still use meshnet's networks ({string.Join(", ", attached)}): remove them first, or disconnect them with --force";
@@ -31,7 +31,7 @@ public static class ResetPermission
         if (DaemonProcess.IsRunning(settings.StateDirectory))
         {
             using DaemonClient daemon = new(Path.Combine(settings.RunDirectory, OwnSocket.Name));
-            StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation).ConfigureAwait(false);
+            StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
             return status.NodeId.Length == 0 ? null : $"this host is {status.Node} in mesh {status.ClusterId}";
         }
 

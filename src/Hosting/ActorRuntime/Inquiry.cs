@@ -25,7 +25,7 @@ public sealed class Inquiry(TimeSpan timeout, CancellationToken cancellation)
     {
         try
         {
-            return await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false) switch
+            return await actor.Ask<object>(question, timeout, cancellation) switch
             {
                 // While the store is unwritable, every request but the view is refused; the gossip status reports that.
                 Refused => null,

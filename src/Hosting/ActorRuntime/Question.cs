@@ -14,7 +14,7 @@ public static class Question
         object answer;
         try
         {
-            answer = await actor.Ask<object>(question, timeout, cancellation).ConfigureAwait(false);
+            answer = await actor.Ask<object>(question, timeout, cancellation);
         }
         catch (AskTimeoutException late)
         {

@@ -24,7 +24,7 @@ public sealed record ExternalAddress(string Given, IPAddress Address)
             return new(given, literal);
         }
 
-        ResolvedSeeds resolved = await ResolvedSeeds.OfAsync([new(given, 0)], gossipPort: 0, cancellation).ConfigureAwait(false);
+        ResolvedSeeds resolved = await ResolvedSeeds.OfAsync([new(given, 0)], gossipPort: 0, cancellation);
         IPAddress[] usable =
             [.. resolved.Addresses.Select(found => found.Address).Where(address => address.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(address))];
         return usable.Length > 0
@@ -41,7 +41,7 @@ public sealed record ExternalAddress(string Given, IPAddress Address)
         string? given = flag.Length == 0 ? setting
             : Parse(flag) ?? throw ControlException.BadRequest($"--advertise-external '{Printable.Shorten(Printable.Of(flag))}' must be {Allowed}{AddressText.Hint(flag)}");
         return given is null ? null
-            : setting is null || setting == given ? await ResolveAsync(given, former: null, cancellation).ConfigureAwait(false)
+            : setting is null || setting == given ? await ResolveAsync(given, former: null, cancellation)
             : throw ControlException.BadRequest($"--advertise-external is {given}, but the setting meshnet.advertise-external is {setting}: leave out one of them");
     }
 
@@ -50,7 +50,7 @@ public sealed record ExternalAddress(string Given, IPAddress Address)
     public static async Task<ExternalAddress?> ResumeAsync(string? flag, string? setting, ExternalAddress? stored, CancellationToken cancellation) =>
         (setting ?? flag) is not { } given ? null
         : stored?.Given == given ? stored
-        : await ResolveAsync(given, former: null, cancellation).ConfigureAwait(false);
+        : await ResolveAsync(given, former: null, cancellation);
 
     public override string ToString() => IsName ? $"{Given} ({Address})" : Given;
 }

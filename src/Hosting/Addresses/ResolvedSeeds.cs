@@ -26,7 +26,7 @@ public sealed record ResolvedSeeds(ImmutableArray<(string Name, IPEndPoint[] Add
         foreach (SeedName[] chunk in names.Chunk(LookUpsAtOnce))
         {
             foreach ((SeedName name, IPAddress[] addresses, string? failure) in
-                await Task.WhenAll(chunk.Select(name => LookUpAsync(name, cancellation))).ConfigureAwait(false))
+                await Task.WhenAll(chunk.Select(name => LookUpAsync(name, cancellation))))
             {
                 error ??= failure is null ? null : $"the name {name.Host} does not resolve ({failure})";
                 if (failure is null)
@@ -60,7 +60,7 @@ public sealed record ResolvedSeeds(ImmutableArray<(string Name, IPEndPoint[] Add
     {
         try
         {
-            IPAddress[] addresses = await System.Net.Dns.GetHostAddressesAsync(name.Host, cancellation).WaitAsync(s_timeout, cancellation).ConfigureAwait(false);
+            IPAddress[] addresses = await System.Net.Dns.GetHostAddressesAsync(name.Host, cancellation).WaitAsync(s_timeout, cancellation);
 
             // For this host's own name, .NET appends the addresses of all interfaces, Docker's bridges included. Loopback stands for this host in either family.
             bool isOwn = name.Host.Equals(System.Net.Dns.GetHostName(), StringComparison.OrdinalIgnoreCase);

@@ -31,7 +31,7 @@ public sealed record SecretFile(string Text, bool IsExposed)
         try
         {
             // On another thread: opening a named pipe, or a file on a dead NFS mount, blocks and cannot be cancelled.
-            return await Task.Run(() => Read(settings.SecretFile), cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+            return await Task.Run(() => Read(settings.SecretFile), cancellation).WaitAsync(cancellation);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {

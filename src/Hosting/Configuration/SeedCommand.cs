@@ -22,8 +22,8 @@ public static class SeedCommand
         try
         {
             process.StandardInput.Close();
-            string[] texts = await Task.WhenAll(ReadAsync(process.StandardOutput, limit.Token), ReadAsync(process.StandardError, limit.Token)).ConfigureAwait(false);
-            await process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
+            string[] texts = await Task.WhenAll(ReadAsync(process.StandardOutput, limit.Token), ReadAsync(process.StandardError, limit.Token));
+            await process.WaitForExitAsync(limit.Token);
             string last = texts[1].Trim().Split('\n')[^1];
             return texts[0].Length > CharactersMax ? throw new IOException($"it printed more than {CharactersMax} characters")
                 : process.ExitCode != 0
@@ -58,7 +58,7 @@ public static class SeedCommand
         using (pipe)
         {
             char[] text = new char[CharactersMax + 1];
-            return new(text, 0, await pipe.ReadBlockAsync(text, cancellation).ConfigureAwait(false));
+            return new(text, 0, await pipe.ReadBlockAsync(text, cancellation));
         }
     }
 }

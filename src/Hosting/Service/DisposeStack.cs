@@ -23,7 +23,7 @@ public sealed class DisposeStack(ILoggingAdapter log) : IAsyncDisposable
         {
             try
             {
-                await next.Close().ConfigureAwait(false);
+                await next.Close();
             }
             catch (Exception failure)
             {

@@ -21,7 +21,7 @@ public sealed class RetriedListener(string name, ProblemType<string> closed, ILo
     /// <summary>Returns after the first attempt, and retries in the background if that failed.</summary>
     public async Task OpenAsync(Func<Task> open)
     {
-        if (!await TryAsync(open).ConfigureAwait(false))
+        if (!await TryAsync(open))
         {
             _repeating = RepeatAsync(open);
         }
@@ -29,8 +29,8 @@ public sealed class RetriedListener(string name, ProblemType<string> closed, ILo
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _repeating.ConfigureAwait(false);
+        await _stop.CancelAsync();
+        await _repeating;
         _stop.Dispose();
     }
 
@@ -40,14 +40,14 @@ public sealed class RetriedListener(string name, ProblemType<string> closed, ILo
         {
             await Task.Delay(interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        while (!_stop.IsCancellationRequested && !await TryAsync(open).ConfigureAwait(false));
+        while (!_stop.IsCancellationRequested && !await TryAsync(open));
     }
 
     private async Task<bool> TryAsync(Func<Task> open)
     {
         try
         {
-            await open().ConfigureAwait(false);
+            await open();
             if (_problem is not null)
             {
                 log.Info("{0} is listening now", name);

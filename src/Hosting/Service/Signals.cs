@@ -33,7 +33,7 @@ public sealed class Signals : IDisposable
     public async Task UntilStopAsync(CancellationToken stop)
     {
         using CancellationTokenRegistration registration = stop.Register(() => _stopping.TrySetResult());
-        await _stopping.Task.ConfigureAwait(false);
+        await _stopping.Task;
     }
 
     /// <summary>Sets the SIGHUP handler.</summary>

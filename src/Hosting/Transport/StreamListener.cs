@@ -39,13 +39,13 @@ internal sealed class StreamListener : IDisposable
         {
             try
             {
-                Socket connection = await _socket.AcceptAsync(stop).ConfigureAwait(false);
+                Socket connection = await _socket.AcceptAsync(stop);
                 Admit(connection, handler, stop);
             }
             catch (SocketException) when (!stop.IsCancellationRequested)
             {
                 // The peer disconnected before the accept, or file descriptors are exhausted; the delay prevents a busy loop.
-                await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None).ConfigureAwait(false);
+                await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None);
             }
             catch (Exception stopped) when (stopped is OperationCanceledException or ObjectDisposedException or SocketException)
             {
@@ -53,7 +53,7 @@ internal sealed class StreamListener : IDisposable
             }
         }
 
-        await Task.WhenAll(Readers()).ConfigureAwait(false);
+        await Task.WhenAll(Readers());
     }
 
     public void Dispose() => _socket.Dispose();

@@ -19,7 +19,7 @@ internal sealed class StreamReader(
         {
             try
             {
-                while (await ReadMessageAsync(handler, stop).ConfigureAwait(false))
+                while (await ReadMessageAsync(handler, stop))
                 {
                 }
             }
@@ -38,7 +38,7 @@ internal sealed class StreamReader(
     private async Task<bool> ReadMessageAsync(IPacketHandler handler, CancellationToken stop)
     {
         byte[] prefix = new byte[4];
-        int first = await WithinAsync(IdleTimeout, token => connection.ReceiveAsync(prefix, token), stop).ConfigureAwait(false);
+        int first = await WithinAsync(IdleTimeout, token => connection.ReceiveAsync(prefix, token), stop);
         if (first == 0)
         {
             return false;
@@ -46,7 +46,7 @@ internal sealed class StreamReader(
 
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         deadline.CancelAfter(options.MessageTimeout);
-        if (!await FillAsync(prefix.AsMemory(first), deadline.Token).ConfigureAwait(false))
+        if (!await FillAsync(prefix.AsMemory(first), deadline.Token))
         {
             return false;
         }
@@ -58,7 +58,7 @@ internal sealed class StreamReader(
             return false;
         }
 
-        return await ReadBodyAsync((int)length, handler, deadline.Token).ConfigureAwait(false);
+        return await ReadBodyAsync((int)length, handler, deadline.Token);
     }
 
     private async Task<bool> ReadBodyAsync(int length, IPacketHandler handler, CancellationToken deadline)
@@ -76,7 +76,7 @@ internal sealed class StreamReader(
                 }
 
                 int room = Math.Min(buffer.Length, length) - have;
-                int read = await connection.ReceiveAsync(buffer.AsMemory(have, room), deadline).ConfigureAwait(false);
+                int read = await connection.ReceiveAsync(buffer.AsMemory(have, room), deadline);
                 if (read == 0)
                 {
                     return false;
@@ -123,7 +123,7 @@ internal sealed class StreamReader(
     {
         while (memory.Length > 0)
         {
-            int read = await connection.ReceiveAsync(memory, deadline).ConfigureAwait(false);
+            int read = await connection.ReceiveAsync(memory, deadline);
             if (read == 0)
             {
                 return false;
@@ -142,7 +142,7 @@ internal sealed class StreamReader(
         idle.CancelAfter(time);
         try
         {
-            return await read(idle.Token).ConfigureAwait(false);
+            return await read(idle.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

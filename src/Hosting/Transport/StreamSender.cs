@@ -51,12 +51,12 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
     {
         try
         {
-            while (await WaitAsync().ConfigureAwait(false))
+            while (await WaitAsync())
             {
                 while (_queue.Reader.TryRead(out ReadOnlyMemory<byte> packet))
                 {
                     Interlocked.Add(ref _queuedBytes, -packet.Length);
-                    await DeliverAsync(packet).ConfigureAwait(false);
+                    await DeliverAsync(packet);
                 }
             }
         }
@@ -79,7 +79,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         idle.CancelAfter(options.IdleTimeout);
         try
         {
-            return await _queue.Reader.WaitToReadAsync(idle.Token).ConfigureAwait(false);
+            return await _queue.Reader.WaitToReadAsync(idle.Token);
         }
         catch (OperationCanceledException)
         {
@@ -96,7 +96,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         {
             try
             {
-                await SendAsync(_connection, packet).ConfigureAwait(false);
+                await SendAsync(_connection, packet);
                 return;
             }
             catch (SocketException)
@@ -106,8 +106,8 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         }
 
         Close();
-        _connection = await ConnectAsync().ConfigureAwait(false);
-        await SendAsync(_connection, packet).ConfigureAwait(false);
+        _connection = await ConnectAsync();
+        await SendAsync(_connection, packet);
     }
 
     private async Task<Socket> ConnectAsync()
@@ -119,7 +119,7 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         deadline.CancelAfter(options.ConnectTimeout);
         try
         {
-            await connection.ConnectAsync(peer, deadline.Token).ConfigureAwait(false);
+            await connection.ConnectAsync(peer, deadline.Token);
             counters.Opened();
             return connection;
         }
@@ -136,15 +136,15 @@ internal sealed class StreamSender(IPEndPoint peer, PacketNetworkOptions options
         deadline.CancelAfter(options.MessageTimeout);
         byte[] prefix = new byte[4];
         BinaryPrimitives.WriteInt32BigEndian(prefix, packet.Length);
-        await SendAllAsync(connection, prefix, deadline.Token).ConfigureAwait(false);
-        await SendAllAsync(connection, packet, deadline.Token).ConfigureAwait(false);
+        await SendAllAsync(connection, prefix, deadline.Token);
+        await SendAllAsync(connection, packet, deadline.Token);
     }
 
     private static async Task SendAllAsync(Socket connection, ReadOnlyMemory<byte> bytes, CancellationToken deadline)
     {
         while (bytes.Length > 0)
         {
-            bytes = bytes[await connection.SendAsync(bytes, deadline).ConfigureAwait(false)..];
+            bytes = bytes[await connection.SendAsync(bytes, deadline)..];
         }
     }
 

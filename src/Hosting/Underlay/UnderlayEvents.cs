@@ -22,7 +22,7 @@ public sealed class UnderlayEvents : IDisposable
     {
         try
         {
-            await foreach (NetworkEvent happened in _monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            await foreach (NetworkEvent happened in _monitor.Events.ReadAllAsync())
             {
                 // Links of containers come and go all the time.
                 bool matters = happened switch

@@ -84,7 +84,7 @@ public sealed class Ipv6Enabler : IDisposable
         {
             while (!IsSwitchedOff())
             {
-                await _monitor.Events.ReadAsync(start.Token).ConfigureAwait(false);
+                await _monitor.Events.ReadAsync(start.Token);
             }
 
             attach();

@@ -27,7 +27,7 @@ internal static class EdgeProbes
         using CancellationTokenSource timeout = new(s_timeout);
         try
         {
-            await socket.ConnectAsync(port, timeout.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(port, timeout.Token);
             return EdgePortState.Taken;
         }
         catch (SocketException answer) when (answer.SocketErrorCode == SocketError.ProtocolOption)

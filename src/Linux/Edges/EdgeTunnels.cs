@@ -58,7 +58,7 @@ public sealed class EdgeTunnels(OverlayHost host) : IDisposable
     public async Task<TimeSpan?> PingAsync(EdgeRecord edge, IPAddress target)
     {
         Echo echo = new(Inside(edge).Namespace) { Timeout = EdgeHealth.Interval * EdgeHealth.LeaseTicks };
-        return (await echo.SendAsync(target, [0], CancellationToken.None).ConfigureAwait(false))[0];
+        return (await echo.SendAsync(target, [0], CancellationToken.None))[0];
     }
 
     /// <exception cref="IOException">Conntrack cannot be read.</exception>

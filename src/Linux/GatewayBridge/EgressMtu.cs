@@ -35,10 +35,10 @@ public sealed class EgressMtu(NetworkNamespace host)
             }
 
             Limit(container, mtu);
-            await monitor.Events.ReadAsync(cancellation).ConfigureAwait(false);
+            await monitor.Events.ReadAsync(cancellation);
             if (changes > UnpacedChanges)
             {
-                await Task.Delay(s_pace, cancellation).ConfigureAwait(false);
+                await Task.Delay(s_pace, cancellation);
             }
         }
     }

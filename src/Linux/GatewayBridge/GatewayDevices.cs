@@ -78,7 +78,7 @@ public sealed class GatewayDevices(GatewayHost host)
 
         async Task ListenAsync()
         {
-            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync())
             {
                 if (happened is NetworkEvent.LinkDeleted { Link.Name: var name }
                     && (name == GatewayLinks.Bridge || GatewayLinks.IsName(name)))

@@ -25,7 +25,7 @@ public static class AddressProbe
     public static async Task<MacAddress?> FindHereAsync(IPAddress address, CancellationToken cancellation)
     {
         using NetworkNamespace host = NetworkNamespace.OpenCurrent();
-        return await FindAsync(host, address, cancellation).ConfigureAwait(false);
+        return await FindAsync(host, address, cancellation);
     }
 
     /// <returns>The holder's MAC; null if there is no reply, or the address is on none of this host's links.</returns>
@@ -44,7 +44,7 @@ public static class AddressProbe
         for (int attempt = 0; attempt < Tries; attempt++)
         {
             socket.SendTo(question, SocketFlags.None, OnLink(index));
-            if (await ListenAsync(socket, address, cancellation).ConfigureAwait(false) is { } holder)
+            if (await ListenAsync(socket, address, cancellation) is { } holder)
             {
                 return holder;
             }
@@ -62,7 +62,7 @@ public static class AddressProbe
         {
             while (true)
             {
-                int received = await socket.ReceiveAsync(frame, limit.Token).ConfigureAwait(false);
+                int received = await socket.ReceiveAsync(frame, limit.Token);
                 if (received >= 42 && new IPAddress(frame.AsSpan(28, 4)).Equals(address))
                 {
                     return new MacAddress(frame.AsSpan(22, MacAddress.Length));

@@ -84,7 +84,7 @@ public sealed class NetworkMonitor : IDisposable
 
         async Task ListenAsync()
         {
-            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync())
             {
                 if (happened is not NetworkEvent.SettingChanged setting || isWatched(setting.LinkIndex))
                 {
@@ -120,9 +120,9 @@ public sealed class NetworkMonitor : IDisposable
         {
             while (true)
             {
-                foreach (NetworkEvent happened in await ReceiveAsync(stop).ConfigureAwait(false))
+                foreach (NetworkEvent happened in await ReceiveAsync(stop))
                 {
-                    await _events.Writer.WriteAsync(happened, stop).ConfigureAwait(false);
+                    await _events.Writer.WriteAsync(happened, stop);
                 }
             }
         }
@@ -141,7 +141,7 @@ public sealed class NetworkMonitor : IDisposable
     {
         try
         {
-            await NetlinkBuffer.WaitAsync(_socket, stop).ConfigureAwait(false);
+            await NetlinkBuffer.WaitAsync(_socket, stop);
             return Parse(NetlinkBuffer.Read(_socket));
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.NoBufferSpaceAvailable)

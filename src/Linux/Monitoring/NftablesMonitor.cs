@@ -58,7 +58,7 @@ public sealed class NftablesMonitor : IDisposable
         {
             try
             {
-                await NetlinkBuffer.WaitAsync(_socket, stop).ConfigureAwait(false);
+                await NetlinkBuffer.WaitAsync(_socket, stop);
                 if (HasRemoval(NetlinkBuffer.Read(_socket)))
                 {
                     _removed();

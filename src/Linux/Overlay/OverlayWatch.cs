@@ -53,7 +53,7 @@ internal sealed class OverlayWatch : IDisposable
     {
         try
         {
-            while (await _links.Events.WaitToReadAsync().ConfigureAwait(false))
+            while (await _links.Events.WaitToReadAsync())
             {
                 // Coalesce events: thousands of entries may be removed at once, and a link is configured in several steps.
                 HashSet<int> checkedLinks = [];

@@ -50,7 +50,7 @@ public sealed class RouteWatch(NetworkNamespace host, Func<string, bool> isUnder
     {
         try
         {
-            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync().ConfigureAwait(false))
+            await foreach (NetworkEvent happened in monitor.Events.ReadAllAsync())
             {
                 // Ignore container veths: one goes down whenever a container starts or stops on any network.
                 bool matters = happened switch

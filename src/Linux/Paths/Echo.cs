@@ -28,7 +28,7 @@ public sealed class Echo(NetworkNamespace from, IPAddress? source = null)
         TimeSpan? took = null;
         for (int attempt = 0; attempt < Tries && took is null; attempt++)
         {
-            took = (await SendAsync(to, [packetBytes], cancellation).ConfigureAwait(false))[0];
+            took = (await SendAsync(to, [packetBytes], cancellation))[0];
         }
 
         return took;
@@ -53,7 +53,7 @@ public sealed class Echo(NetworkNamespace from, IPAddress? source = null)
         await all.WaitAsync(Timeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
         Array.ForEach(replies, reply => reply.TrySetResult(null));
-        long?[] ends = await Task.WhenAll(replies.Select(reply => reply.Task)).ConfigureAwait(false);
+        long?[] ends = await Task.WhenAll(replies.Select(reply => reply.Task));
         return [.. ends.Select(end => end is { } at ? Stopwatch.GetElapsedTime(begin, at) : (TimeSpan?)null)];
     }
 }

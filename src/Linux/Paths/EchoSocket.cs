@@ -95,7 +95,7 @@ public sealed class EchoSocket : IDisposable
         {
             while (true)
             {
-                int length = await _socket.ReceiveAsync(packet.AsMemory()).ConfigureAwait(false);
+                int length = await _socket.ReceiveAsync(packet.AsMemory());
 
                 // Only an IPv4 raw socket delivers the IP header.
                 int start = _format.Family == AddressFamily.InterNetworkV6 ? 0 : (packet[0] & 0x0f) * sizeof(uint);

@@ -41,7 +41,7 @@ public sealed class ProcessHold : IDisposable
         ProcessHold hold = new(process, limit);
         // Only the tracing thread can resume the process.
         new Thread(hold.Run, StackBytes) { IsBackground = true, Name = "process hold" }.Start();
-        await hold._taken.Task.ConfigureAwait(false);
+        await hold._taken.Task;
         return hold;
     }
 

@@ -75,7 +75,7 @@ public static class ConfigCommand
     private static async Task ShowAsync(CliContext context, ParseResult parsed, CancellationToken cancellation)
     {
         using DaemonClient daemon = context.Connect(parsed);
-        SettingRow[] settings = await daemon.GetAsync("/meshnet/config", ModelJson.Default.SettingRowArray, cancellation).ConfigureAwait(false);
+        SettingRow[] settings = await daemon.GetAsync("/meshnet/config", ModelJson.Default.SettingRowArray, cancellation);
         context.Show(parsed, settings, ModelJson.Default.SettingRowArray, output => Table.Print(
             output, ["SETTING", "VALUE", "FROM"], settings.Select(setting => new[] { setting.Key, setting.Value, setting.From })));
     }
@@ -83,7 +83,7 @@ public static class ConfigCommand
     private static async Task CompareAsync(CliContext context, AllHosts hosts, ParseResult parsed, CancellationToken cancellation)
     {
         ImmutableArray<HostReply<SettingRow[]>> replies = await hosts.ShowAsync(
-            context, parsed, "config", null, ModelJson.Default.SettingRowArray, (_, _, _) => { }, cancellation).ConfigureAwait(false);
+            context, parsed, "config", null, ModelJson.Default.SettingRowArray, (_, _, _) => { }, cancellation);
         if (!parsed.GetValue(context.Json))
         {
             Print(parsed.InvocationConfiguration.Output, replies);

@@ -36,7 +36,7 @@ public static class DoctorCommand
         using DockerClient docker = EngineClient.Open(used.DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
         DoctorRun doctor = new(used, daemon, engine, FeatureList.Doctor);
-        Diagnosis[] all = [.. await doctor.RunAsync(cancellation).ConfigureAwait(false)];
+        Diagnosis[] all = [.. await doctor.RunAsync(cancellation)];
         context.Show(parsed, all, ModelJson.Default.DiagnosisArray, output => Print(output, all));
         string[] failed = [.. all.Where(diagnosis => !diagnosis.IsHealthy).Select(diagnosis => diagnosis.Matter)];
         if (failed.Length > 0)
@@ -65,7 +65,7 @@ public static class DoctorCommand
                 output.WriteLine($"{host}:");
                 Print(output, all);
             },
-            cancellation).ConfigureAwait(false);
+            cancellation);
         AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy));
     }
 

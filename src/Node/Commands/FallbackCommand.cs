@@ -18,16 +18,12 @@ public static class FallbackCommand
             TextWriter log = parsed.InvocationConfiguration.Error;
             int descriptor = InheritedSockets.First()
                 ?? throw new CliException("no socket was passed in: this command is for meshnet-fallback.service, which inherits it from meshnet.socket");
-            PluginServer server = await FallbackPlugin.StartAsync(
+            await using PluginServer server = await FallbackPlugin.StartAsync(
                 new() { InheritedDescriptor = descriptor },
                 (method, defect) => log.WriteLine($"the call {method} failed because of a bug: {defect}"),
-                cancellation).ConfigureAwait(false);
-            await using (server.ConfigureAwait(false))
-            {
-                await log.WriteLineAsync($"refusing Docker's calls: {FallbackPlugin.Refusal}", cancellation)
-                    .ConfigureAwait(false);
-                await signals.UntilStopAsync(cancellation).ConfigureAwait(false);
-            }
+                cancellation);
+            await log.WriteLineAsync($"refusing Docker's calls: {FallbackPlugin.Refusal}", cancellation);
+            await signals.UntilStopAsync(cancellation);
         }));
         return command;
     }

@@ -145,13 +145,12 @@ public sealed class ImportCommand
         using DockerClient docker = EngineClient.Open(_settings.Load(parsed).DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
         using HangUpProofWriter output = new(parsed.InvocationConfiguration.Output);
-        await RunAsync(engine, request, parsed.GetValue(_apply), TerminalWriter.Unwrapped(output), cancellation)
-            .ConfigureAwait(false);
+        await RunAsync(engine, request, parsed.GetValue(_apply), TerminalWriter.Unwrapped(output), cancellation);
     }
 
     private static async Task RunAsync(EngineAdapter engine, ImportRequest request, bool apply, TextWriter output, CancellationToken cancellation)
     {
-        ImportPlan plan = await PlanAsync(engine, request, cancellation).ConfigureAwait(false);
+        ImportPlan plan = await PlanAsync(engine, request, cancellation);
         foreach (string remark in plan.Remarks)
         {
             output.WriteLine($"# not migrated: {remark}");
@@ -162,7 +161,7 @@ public sealed class ImportCommand
             output.WriteLine(plan.Steps[done].Command);
             if (apply)
             {
-                await StepAsync(engine, plan, done).ConfigureAwait(false);
+                await StepAsync(engine, plan, done);
             }
         }
 
@@ -173,7 +172,7 @@ public sealed class ImportCommand
     {
         try
         {
-            (OldOverlay old, bool exists) = await new OldOverlays(engine).ReadAsync(request.Source, request.Old, request.New, cancellation).ConfigureAwait(false);
+            (OldOverlay old, bool exists) = await new OldOverlays(engine).ReadAsync(request.Source, request.Old, request.New, cancellation);
             return request.Disconnect ? ImportPlan.ToDisconnect(old, request.New) : ImportPlan.ToConnect(old, request.New, request.Subnet, exists);
         }
         catch (EngineException failure)
@@ -187,7 +186,7 @@ public sealed class ImportCommand
     {
         try
         {
-            await plan.Steps[done].RunAsync(engine, CancellationToken.None).ConfigureAwait(false);
+            await plan.Steps[done].RunAsync(engine, CancellationToken.None);
         }
         catch (EngineException failure)
         {

@@ -31,7 +31,7 @@ public static class ResetCommand
                 parsed.GetValue(force) || parsed.GetValue(leave),
                 parsed.GetValue(leave) ? settings.Arguments(parsed) : null,
                 output.Filtered,
-                cancellation).ConfigureAwait(false);
+                cancellation);
         }));
         return command;
     }
@@ -43,14 +43,14 @@ public static class ResetCommand
         using DockerClient docker = EngineClient.Open(settings.DockerSocket);
         EngineAdapter engine = new(docker, TimeProvider.System);
         EngineNetworks networks = new(engine);
-        if (!force && await ResetPermission.RefusalReasonAsync(settings, networks, cancellation).ConfigureAwait(false) is { } objection)
+        if (!force && await ResetPermission.RefusalReasonAsync(settings, networks, cancellation) is { } objection)
         {
             throw new CliException(objection);
         }
 
-        if (daemonArguments is not null && await ResetPermission.MemberOfAsync(settings, cancellation).ConfigureAwait(false) is not null)
+        if (daemonArguments is not null && await ResetPermission.MemberOfAsync(settings, cancellation) is not null)
         {
-            await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation).ConfigureAwait(false);
+            await new MeshDeparture(settings, daemonArguments, networks, output).RunAsync(cancellation);
         }
         else
         {
@@ -70,15 +70,15 @@ public static class ResetCommand
             output.WriteLine(stopped);
         }
 
-        if (await DaemonProcess.EndAsync(settings.StateDirectory, cancellation).ConfigureAwait(false) is { } ended)
+        if (await DaemonProcess.EndAsync(settings.StateDirectory, cancellation) is { } ended)
         {
             output.WriteLine(ended);
         }
 
         ResetReport containers =
-            await ContainerTables.RemoveAsync(engine, FeatureList.Kernel, cancellation).ConfigureAwait(false);
+            await ContainerTables.RemoveAsync(engine, FeatureList.Kernel, cancellation);
         ImmutableArray<string> failures = Print(output, containers);
-        failures = failures.AddRange(Print(output, await RemoveNetworksAsync(settings, engine, networks, cancellation).ConfigureAwait(false)));
+        failures = failures.AddRange(Print(output, await RemoveNetworksAsync(settings, engine, networks, cancellation)));
         using OverlayHost overlays = OverlayHosts.Open(settings);
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
         ResetReport host = new HostReset(overlays, gateway, FeatureList.Kernel)
@@ -97,11 +97,8 @@ public static class ResetCommand
     private static async Task<ResetReport> RemoveNetworksAsync(
         MeshNetSettings settings, EngineAdapter engine, EngineNetworks networks, CancellationToken cancellation)
     {
-        AbsentPlugin plugin = await AbsentPlugin.StartAsync(settings, engine, cancellation).ConfigureAwait(false);
-        await using (plugin.ConfigureAwait(false))
-        {
-            return await networks.RemoveAsync(cancellation).ConfigureAwait(false);
-        }
+        await using AbsentPlugin plugin = await AbsentPlugin.StartAsync(settings, engine, cancellation);
+        return await networks.RemoveAsync(cancellation);
     }
 
     private static ImmutableArray<string> Print(TextWriter output, ResetReport report)

@@ -47,18 +47,18 @@ public static class TraceCommand
             Uri? site = null;
             if (both[0] == TraceTarget.ThisHost)
             {
-                string target = await SiteName.ToTargetAsync(daemon, both[1], cancellation).ConfigureAwait(false);
+                string target = await SiteName.ToTargetAsync(daemon, both[1], cancellation);
                 site = SiteName.ToUrl(both[1], target);
                 both[1] = target;
             }
 
             string pair = string.Join('/', both.Select(Uri.EscapeDataString));
-            TraceEnds ends = await daemon.GetAsync($"/meshnet/trace/{pair}", ModelJson.Default.TraceEnds, cancellation).ConfigureAwait(false);
+            TraceEnds ends = await daemon.GetAsync($"/meshnet/trace/{pair}", ModelJson.Default.TraceEnds, cancellation);
             Hosts hosts = new(daemon, cancellation);
-            TraceReport report = await TraceRun.FollowAsync(ends, hosts, features).ConfigureAwait(false);
+            TraceReport report = await TraceRun.FollowAsync(ends, hosts, features);
             if (site is not null)
             {
-                report = await SiteCheck.AppendAsync(report, site, cancellation).ConfigureAwait(false);
+                report = await SiteCheck.AppendAsync(report, site, cancellation);
             }
 
             context.Show(parsed, report, ModelJson.Sentences.TraceReport, output => Print(context, output, report));
@@ -143,7 +143,7 @@ public static class TraceCommand
                 : $"/meshnet/hosts/{host}/{route}{separator}timeout={TraceRun.Timeout.TotalSeconds:0}s";
             try
             {
-                return (await daemon.GetAsync(path, type, cancellation).ConfigureAwait(false), "");
+                return (await daemon.GetAsync(path, type, cancellation), "");
             }
             catch (CliException failure)
             {

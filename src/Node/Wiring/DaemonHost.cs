@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Docker.DotNet;
@@ -85,9 +84,9 @@ public static class DaemonHost
             HostAdapters adapters = new(settings, engine, handover);
             SettingsReload reload = new(started, again, changed => Apply(changed, adapters, lines), () => adapters.Listening, system.Log);
             signals.OnHangUp(reload.Run);
-            await ServeAsync(settings, store, adapters, engine, system, events, reload, signals, stop).ConfigureAwait(false);
+            await ServeAsync(settings, store, adapters, engine, system, events, reload, signals, stop);
             system.Log.Info("stopped; the containers keep their networks");
-            await system.Terminate().ConfigureAwait(false);
+            await system.Terminate();
         }
         catch (Exception error) when (error is StoreException or PluginSocketException or PortException or ControlException)
         {
@@ -127,56 +126,48 @@ public static class DaemonHost
         string cliSocket = Path.Combine(settings.RunDirectory, OwnSocket.Name);
 
         // Open the plugin socket first: dockerd may be starting in parallel, and each unanswered call stalls it for 15 s.
-        PluginServer pluginServer = await ServePluginAsync(settings, system, plugin, stop).ConfigureAwait(false);
-        await using (pluginServer.ConfigureAwait(false))
+        await using PluginServer pluginServer = await ServePluginAsync(settings, system, plugin, stop);
+        RetriedListener port = new("the management API", DaemonProblems.ApiClosed, log, PortInterval);
+        RetriedListener dockerSocket = new("the mesh's Docker API", DaemonProblems.DockerApiClosed, log, PortInterval);
+        DaemonContext context = new(
+            system,
+            settings,
+            new MeasuredStore(store),
+            new NodeIdentityStore(store, new StartWitnessFile(settings.StateDirectory)),
+            MachineFingerprint.Read(),
+            adapters,
+            setup => PropsFactory.Create(() => new MeshNodeActor(setup)))
         {
-            RetriedListener port = new("the management API", DaemonProblems.ApiClosed, log, PortInterval);
-            RetriedListener dockerSocket = new("the mesh's Docker API", DaemonProblems.DockerApiClosed, log, PortInterval);
-            DaemonContext context = new(
-                system,
-                settings,
-                new MeasuredStore(store),
-                new NodeIdentityStore(store, new StartWitnessFile(settings.StateDirectory)),
-                MachineFingerprint.Read(),
-                adapters,
-                setup => PropsFactory.Create(() => new MeshNodeActor(setup)))
-            {
-                Features = FeatureList.All,
-                Causes = ProblemRegistry.Causes,
-                Reload = reload,
-                Port = port,
-                DockerApi = dockerSocket,
-                Failures = failures,
-                Events = events,
-                Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket, events) : null,
-            };
-            NodeDaemon daemon = new(context, plugin);
-            await using (daemon.ConfigureAwait(false))
-            {
-                await daemon.ResumeAsync().ConfigureAwait(false);
-                ServiceManager manager = new(Environment.GetEnvironmentVariable, log);
-                system.ActorOf(PropsFactory.Create(() => new WatchdogActor(manager, plugin)), "watchdog");
-                HostWatch watch = new(daemon, system, HostWatchInterval);
-                await using ConfiguredAsyncDisposable watching = watch.ConfigureAwait(false);
-                WebhookSender webhook = new(daemon, system, settings.Webhook);
-                await using ConfiguredAsyncDisposable posting = webhook.ConfigureAwait(false);
-                ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log)).ConfigureAwait(false);
-                DockerApiServer dockerApi = new(
-                    settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), bug => log.Error(bug, "a call of the mesh's Docker API failed"), adapters.Handover);
-                await using (management.ConfigureAwait(false))
-                await using (port.ConfigureAwait(false))
-                await using (dockerApi.ConfigureAwait(false))
-                await using (dockerSocket.ConfigureAwait(false))
-                {
-                    await dockerSocket.OpenAsync(dockerApi.StartAsync).ConfigureAwait(false);
-                    await port.OpenAsync(() => management.ServeAsync(settings.Management, daemon)).ConfigureAwait(false);
-                    log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
-                    manager.NotifyReady();
-                    await RunFeaturesAsync(daemon, system, signals.UntilStopAsync(stop)).ConfigureAwait(false);
-                    adapters.PrepareToStop();
-                    await daemon.EndChangesAsync().ConfigureAwait(false);
-                }
-            }
+            Features = FeatureList.All,
+            Causes = ProblemRegistry.Causes,
+            Reload = reload,
+            Port = port,
+            DockerApi = dockerSocket,
+            Failures = failures,
+            Events = events,
+            Admin = settings.Admin ? (node, parts) => AdminSystem.Start(system, node, parts.Transport, parts.Membership, cliSocket, events) : null,
+        };
+        await using NodeDaemon daemon = new(context, plugin);
+        await daemon.ResumeAsync();
+        ServiceManager manager = new(Environment.GetEnvironmentVariable, log);
+        system.ActorOf(PropsFactory.Create(() => new WatchdogActor(manager, plugin)), "watchdog");
+        await using HostWatch watch = new(daemon, system, HostWatchInterval);
+        await using WebhookSender webhook = new(daemon, system, settings.Webhook);
+        ManagementServer management = await ManagementServer.StartAsync(cliSocket, null, daemon, RequestLog.On(log));
+        DockerApiServer dockerApi = new(
+            settings.DockerApi.Socket, new(daemon.WatchViews, TimeProvider.System), bug => log.Error(bug, "a call of the mesh's Docker API failed"), adapters.Handover);
+        await using (management)
+        await using (port)
+        await using (dockerApi)
+        await using (dockerSocket)
+        {
+            await dockerSocket.OpenAsync(dockerApi.StartAsync);
+            await port.OpenAsync(() => management.ServeAsync(settings.Management, daemon));
+            log.Info("meshnet {0} serves Docker at {1} and its command line at {2}", ProductVersion.Text, settings.PluginSocket, cliSocket);
+            manager.NotifyReady();
+            await RunFeaturesAsync(daemon, system, signals.UntilStopAsync(stop));
+            adapters.PrepareToStop();
+            await daemon.EndChangesAsync();
         }
     }
 
@@ -187,8 +178,8 @@ public static class DaemonHost
         CancellationToken token = stop.Token;
         Task running = Task.WhenAll(FeatureList.All.Where(feature => feature.Run is not null)
             .Select(feature => Task.Run(() => feature.Run!(daemon, system, token), token)));
-        await await Task.WhenAny(stopping, running).ConfigureAwait(false);
-        await stop.CancelAsync().ConfigureAwait(false);
+        await await Task.WhenAny(stopping, running);
+        await stop.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -30,13 +30,13 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
             if (path.ClientKey is { } key)
             {
                 TraceClient client = ClientChecks.Read(host.Clients, key, settings().Tunnel.ClientPort);
-                return await reader.ReadAsync(path, processId: 0, cancellation).ConfigureAwait(false) with { Client = client };
+                return await reader.ReadAsync(path, processId: 0, cancellation) with { Client = client };
             }
 
             Task<bool> paused = IsPausedAsync(path.ContainerId, cancellation);
-            int process = await new CgroupProcesses(Running, TimeProvider.System).FindAsync(path.ContainerId, cancellation).ConfigureAwait(false);
-            TraceHalf half = await reader.ReadAsync(path, process, cancellation).ConfigureAwait(false);
-            return half with { Container = half.Container with { IsPaused = await paused.ConfigureAwait(false) } };
+            int process = await new CgroupProcesses(Running, TimeProvider.System).FindAsync(path.ContainerId, cancellation);
+            TraceHalf half = await reader.ReadAsync(path, process, cancellation);
+            return half with { Container = half.Container with { IsPaused = await paused } };
         }
         catch (IOException refusal)
         {
@@ -49,7 +49,7 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     {
         try
         {
-            return await engine.InspectContainerAsync(containerId, cancellation).ConfigureAwait(false) is { Paused: true };
+            return await engine.InspectContainerAsync(containerId, cancellation) is { Paused: true };
         }
         catch (EngineException)
         {
@@ -64,7 +64,7 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
         try
         {
             using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(address, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(address, limit.Token);
             return SocketError.Success;
         }
         catch (SocketException failed)
@@ -82,14 +82,14 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
     {
         using DaemonClient daemon = new(Path.Combine(settings().RunDirectory, OwnSocket.Name));
         DoctorRun doctor = new(settings(), daemon, engine, FeatureList.Doctor);
-        return await doctor.RunAsync(cancellation).ConfigureAwait(false);
+        return await doctor.RunAsync(cancellation);
     }
 
     public async Task<string> DescribeEngineAsync(CancellationToken cancellation)
     {
         try
         {
-            return EngineDescription.Describe((await engine.DescribeAsync(cancellation).ConfigureAwait(false)).Version);
+            return EngineDescription.Describe((await engine.DescribeAsync(cancellation)).Version);
         }
         catch (EngineException error)
         {
