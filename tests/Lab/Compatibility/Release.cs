@@ -4,7 +4,7 @@ namespace MeshNet.Lab.Tests.Compatibility;
 internal sealed record Release(string Commit, string Version)
 {
     /// <summary>Where upgrade tests start.</summary>
-    public static Release Last { get; } = new("515e6b9b", "0.6.0");
+    public static Release Last { get; } = new("b8cd084f", "0.7.0");
 
     public async Task Install(DockerLab lab)
     {

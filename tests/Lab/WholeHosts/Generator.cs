@@ -46,17 +46,15 @@ internal sealed class Generator
         }
 
         int[] upgraded = Chance(15) ? Pick<int[]>(Topology.Members, [Pick(Topology.Members)]) : [];
-
-        // The last release obeys an image's labels.
         IEnumerable<Container> containers = _containers.Select(WithBridgeAndList)
-            .Select((one, index) => one with { HasLooseImage = upgraded.Length == 0 && index % 4 == 0 });
+            .Select((one, index) => one with { HasLooseImage = index % 4 == 0 });
         Plan plan = new([.. containers], upgraded, []);
         while (plan.Incidents.Length < IncidentCount)
         {
             plan = plan with { Incidents = [.. plan.Incidents, .. DrawIncident(plan.Steps()[^1].After)] };
         }
 
-        // The last release lets a name lead to any project.
+        // An upgrade and the projects both take long, so a seed has one of them.
         plan = upgraded.Length > 0 ? plan : WithProjects(plan);
         return plan with { Import = DrawImport(plan.Steps()[^1].After) };
     }
@@ -160,7 +158,7 @@ internal sealed class Generator
         return container;
     }
 
-    /// <summary>Before an upgrade, the last release opens a home's ingress port on the rented host too.</summary>
+    /// <summary>Whether nobody claims the port on the container's host. A label without hosts counts on all.</summary>
     private bool IsFree(Container container, Port port) => _containers.Append(container)
         .SelectMany(one => one.Ingress.Concat(one.Host == container.Host ? one.Published : []))
         .All(mapping => mapping.Port != port || !mapping.OpensOn(container.Host));
