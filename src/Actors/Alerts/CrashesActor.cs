@@ -1,6 +1,5 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Alerts;
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Alerts;

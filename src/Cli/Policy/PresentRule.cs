@@ -1,5 +1,4 @@
 using MeshNet.Contracts;
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Cli.Policy;

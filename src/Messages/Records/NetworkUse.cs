@@ -31,7 +31,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     public ValueArray<string> VirtualIps { get; init; } = [];
 
     /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>
-    public ValueArray<ComposeService> Services { get; init; } = [];
+    public ValueArray<ListedService> Services { get; init; } = [];
 
     /// <summary>The id that this restored host had. The copies of data that it lists are now this host's.</summary>
     public NodeId? Replaces { get; init; }
@@ -39,7 +39,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <summary>False if it only lists removed services, which do not keep a network alive.</summary>
     public bool HasContainers => !Containers.IsEmpty;
 
-    public NetworkUse WithServices(IEnumerable<ComposeService> sorted)
+    public NetworkUse WithServices(IEnumerable<ListedService> sorted)
     {
         int bytes = 0;
         return this with { Services = [.. sorted.TakeWhile(one => (bytes += one.TextBytes) <= ServiceBytesMax)] };
@@ -70,7 +70,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
         if (!Services.IsEmpty)
         {
             writer.Varint((ulong)Services.Length);
-            foreach (ComposeService service in Services)
+            foreach (ListedService service in Services)
             {
                 service.Write(writer);
             }
@@ -95,10 +95,10 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
         }
 
         use = use with { Fixed = [.. addresses], VirtualIps = reader.AtEnd ? [] : [.. reader.Texts()] };
-        ComposeService[] services = new ComposeService[reader.AtEnd ? 0 : reader.Count(ServiceBytesMin)];
+        ListedService[] services = new ListedService[reader.AtEnd ? 0 : reader.Count(ServiceBytesMin)];
         for (int index = 0; index < services.Length; index++)
         {
-            services[index] = ComposeService.Read(ref reader);
+            services[index] = ListedService.Read(ref reader);
         }
 
         return use with { Services = [.. services], Replaces = reader.AtEnd ? null : reader.Node() };

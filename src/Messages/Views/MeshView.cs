@@ -123,7 +123,7 @@ public sealed record NetworkView(
         now.Networks.ChangedSince(former?.Networks).Any(id =>
             !HaveSameServices(former?.Networks.GetValueOrDefault(id), now.Networks.GetValueOrDefault(id)));
 
-    private static IEnumerable<(NodeId, bool, NodeId?, ComposeService)> ServicesOf(NetworkView? network) =>
+    private static IEnumerable<(NodeId, bool, NodeId?, ListedService)> ServicesOf(NetworkView? network) =>
         from use in network?.Uses ?? ImmutableSortedDictionary<NodeId, NetworkUse>.Empty
         from service in use.Value.Services
         select (use.Key, use.Value.HasContainers, use.Value.Replaces, service);

@@ -1,4 +1,3 @@
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Ipam;
 using MeshNet.Protocol.Ownership;

@@ -36,7 +36,7 @@ public static class DataCopies
         bool isCommon = name is null || endpoints.Any(endpoint => IsGenerated(name, endpoint, network));
         foreach ((NodeId host, NetworkUse use) in network.Uses)
         {
-            ComposeService? copy = use.Services
+            ListedService? copy = use.Services
                 .Where(one => one is { Bridge: "", HasSeparateData: false } && byService.Contains(one.Title))
                 .Where(one => !one.IsRemoved || one.IsCopy)
                 .MinBy(one => one.Since);
@@ -70,7 +70,7 @@ public static class DataCopies
             var hosts => hosts[0],
         };
 
-    private static bool Has(ComposeService service, string name) => service.Names.Contains(name, NameComparer.Instance);
+    private static bool Has(ListedService service, string name) => service.Names.Contains(name, NameComparer.Instance);
 
     /// <summary>Hosts list a service's names without those that Compose makes, which are the same everywhere.</summary>
     private static bool IsGenerated(string name, EndpointView endpoint, NetworkView network) =>

@@ -76,7 +76,7 @@ public sealed class NetworkNames
     /// <summary>Whether a project has the name here, or on one of these local networks, running or not.</summary>
     public bool IsOf(string project, NameText name, ImmutableArray<NetworkRank> localNetworks)
     {
-        foreach ((NodeId host, ComposeService service) in _services[name])
+        foreach ((NodeId host, ListedService service) in _services[name])
         {
             if (service.Project == project && (service.Bridge.Length == 0 || IsLocal(host, service, localNetworks)))
             {
@@ -173,7 +173,7 @@ public sealed class NetworkNames
     /// <summary>A container always keeps its packets, even after a host's store was rolled back (R9).</summary>
     private bool IsVacant(uint address) => Holds(address) && _index.Value.HolderOf(address) is null;
 
-    private bool IsLocal(NodeId host, ComposeService service, ImmutableArray<NetworkRank> localNetworks) =>
+    private bool IsLocal(NodeId host, ListedService service, ImmutableArray<NetworkRank> localNetworks) =>
         host == _hosts.Self && localNetworks.Any(local => local.Name == service.Bridge);
 
     private NamedEndpoints Named(NameText name, string? project) =>

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Protocol.Endpoints;
 
 /// <summary>Which endpoints claim an address, a MAC or a name: nearly always one each.</summary>

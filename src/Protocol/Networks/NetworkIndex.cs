@@ -1,4 +1,3 @@
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Protocol.Networks;

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>Selects the networks that accept endpoints, and finds them by name.</summary>

@@ -1,5 +1,4 @@
 using System.Text;
-using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Networks;
 
@@ -23,13 +22,13 @@ public sealed class RemovedCopies(MeshContext context)
     public void Load(byte[] key, byte[] row) =>
         _byName = _byName.SetItem(Encoding.UTF8.GetString(key), NetworkUse.Decode(row));
 
-    public ValueArray<ComposeService> Of(NetworkId network) =>
+    public ValueArray<ListedService> Of(NetworkId network) =>
         NameOf(network) is { } name && _byName.TryGetValue(name, out NetworkUse? use) ? use.Services : [];
 
     /// <summary>Follows what this host publishes, for as long as the network is open.</summary>
-    public void Note(NetworkId network, ValueArray<ComposeService> published)
+    public void Note(NetworkId network, ValueArray<ListedService> published)
     {
-        ValueArray<ComposeService> copies = [.. published.Where(one => one is { IsRemoved: true, IsCopy: true })];
+        ValueArray<ListedService> copies = [.. published.Where(one => one is { IsRemoved: true, IsCopy: true })];
         if (NameOf(network) is not { } name || copies == Of(network))
         {
             return;

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
@@ -15,13 +13,13 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
     /// <summary>The services to publish after a report, with those whose containers are gone.</summary>
     /// <param name="former">The services that this host has published.</param>
     /// <param name="listed">The services that have containers on the network now.</param>
-    public IEnumerable<ComposeService> Next(
-        ValueArray<ComposeService> former, ValueArray<ComposeService> listed, ReportNetworkUses report)
+    public IEnumerable<ListedService> Next(
+        ValueArray<ListedService> former, ValueArray<ListedService> listed, ReportNetworkUses report)
     {
-        ILookup<(string, string, string), ComposeService> known =
+        ILookup<(string, string, string), ListedService> known =
             former.ToLookup(one => (one.Project, one.Name, one.Bridge));
         Lazy<ulong> next = new(NextAge);
-        IEnumerable<ComposeService> present =
+        IEnumerable<ListedService> present =
             from service in listed
             let last = known[(service.Project, service.Name, service.Bridge)].FirstOrDefault()
             select service with
@@ -33,7 +31,7 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
                 DataPath = service.DataPath.Length > 0 ? service.DataPath : last?.DataPath ?? "",
             };
         HashSet<string> titles = [.. report.Services];
-        IEnumerable<ComposeService> removed =
+        IEnumerable<ListedService> removed =
             from service in former
             where !titles.Contains(service.Title)
             let wasOneOfSeveral = service.IsRemoved || IsOneOfSeveralCopies(service)
@@ -43,7 +41,7 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
     }
 
     /// <summary>Leaves out the removed services whose clients cannot reach other data under their names.</summary>
-    public IEnumerable<ComposeService> Needed(ValueArray<ComposeService> own) =>
+    public IEnumerable<ListedService> Needed(ValueArray<ListedService> own) =>
         own.Where(service => !service.IsRemoved
             || (network is { Closing: false } && (service.IsCopy || IsNameContested(service, own))));
 
@@ -53,15 +51,15 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
         return all.SelectMany(use => use.Services).Select(one => one.Since).DefaultIfEmpty().Max() + AgeStep;
     }
 
-    private ulong? InheritedAge(ComposeService service)
+    private ulong? InheritedAge(ListedService service)
     {
         NetworkUse? use = context.Former is { IsClone: false } self ? network?.Uses.GetValueOrDefault(self.Id) : null;
-        ComposeService? old = use?.Services.FirstOrDefault(one => one.Bridge == "" && one.Title == service.Title);
+        ListedService? old = use?.Services.FirstOrDefault(one => one.Bridge == "" && one.Title == service.Title);
         return old?.Since + 1;
     }
 
     /// <summary>The only copy ends with its containers, so that a service can move to another host.</summary>
-    private bool IsOneOfSeveralCopies(ComposeService service) => service.IsCopy
+    private bool IsOneOfSeveralCopies(ListedService service) => service.IsCopy
         && network is not null
         && OthersOn(network).Any(other => other.IsCopy && other.Title == service.Title);
 
@@ -69,7 +67,7 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
     /// The rest of its project would reach another project's service of that name. One on this host does not count,
     /// because a bridge leads there too.
     /// </summary>
-    private bool IsNameContested(ComposeService service, ValueArray<ComposeService> own)
+    private bool IsNameContested(ListedService service, ValueArray<ListedService> own)
     {
         bool hasMoved = OthersOn(network!).Any(other => !other.IsRemoved && other.Title == service.Title);
         bool hasClients = own.Concat(OthersOn(network!)).Any(IsOfProject);
@@ -82,10 +80,10 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
             select name;
         return hasClients && !hasMoved && rivals.Intersect(service.Names, NameComparer.Instance).Any();
 
-        bool IsOfProject(ComposeService one) => !one.IsRemoved && one.Project == service.Project;
+        bool IsOfProject(ListedService one) => !one.IsRemoved && one.Project == service.Project;
     }
 
     /// <summary>The other hosts' services, without those on their bridges.</summary>
-    private IEnumerable<ComposeService> OthersOn(NetworkView shared) =>
+    private IEnumerable<ListedService> OthersOn(NetworkView shared) =>
         shared.Uses.Remove(context.Self).Values.SelectMany(use => use.Services).Where(one => one.Bridge == "");
 }

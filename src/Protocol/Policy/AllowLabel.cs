@@ -1,5 +1,4 @@
 using System.Text;
-using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Protocol.Policy;
 

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Protocol.Tests.Dns;
 
 public sealed class NameComparerTests

@@ -7,7 +7,7 @@ namespace MeshNet.Protocol.Tests.Dns;
 /// <summary>A name leads to the data that it led to on the bridge. The last digit of an address is its host.</summary>
 public sealed class ProjectNamesTests
 {
-    private static readonly ComposeService s_db = new("shop", "db", "");
+    private static readonly ListedService s_db = new("shop", "db", "");
     private static readonly ContainerDns s_onBridge = new() { LocalNetworks = [new("shop_default", false, false, 0)] };
 
     [Theory]
@@ -26,7 +26,7 @@ public sealed class ProjectNamesTests
     [InlineData(null, 1, "")]
     public void A_stopped_service_keeps_its_names(string? rival, uint host, string bridge)
     {
-        ComposeService stopped = new("shop", "postgres", bridge) { Aliases = ["DB"] };
+        ListedService stopped = new("shop", "postgres", bridge) { Aliases = ["DB"] };
 
         Assert.Equal("NoSuchName", Ask(Table(Proxy([Db(2, rival)], (host, stopped)), s_onBridge)));
     }
@@ -84,7 +84,7 @@ public sealed class ProjectNamesTests
     [InlineData(1, true, "2")]
     public void No_other_copy_stands_in_for_a_stopped_one_without_the_label(uint client, bool isMeant, string answer)
     {
-        ComposeService stopped = s_db with { Since = 1, HasSeparateData = isMeant };
+        ListedService stopped = s_db with { Since = 1, HasSeparateData = isMeant };
         NetworkView proxy = Proxy([Copy(2)], (1, stopped), (2, s_db with { Since = 2 }));
 
         Assert.Equal(answer, Ask(Table(proxy, self: client)));
@@ -122,7 +122,7 @@ public sealed class ProjectNamesTests
 
     private static EndpointView Copy(uint host) => Db(host, "shop", "shop/db");
 
-    private static NetworkView Proxy(EndpointView[] endpoints, params (uint Host, ComposeService Service)[] services) =>
+    private static NetworkView Proxy(EndpointView[] endpoints, params (uint Host, ListedService Service)[] services) =>
         Network(1, "proxy", "10.0.0.0/24", endpoints) with
         {
             Uses = services.ToImmutableSortedDictionary(

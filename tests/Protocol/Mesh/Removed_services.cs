@@ -5,9 +5,9 @@ namespace MeshNet.Protocol.Tests.Mesh;
 /// <summary>Removing a service's containers does not send its clients to other data (I20).</summary>
 public sealed class Removed_services
 {
-    private static readonly ComposeService s_db = new("shop", "db", "") { DataPath = "/srv/db" };
-    private static readonly ComposeService s_app = new("shop", "app", "");
-    private static readonly ComposeService s_wiki = new("wiki", "db", "");
+    private static readonly ListedService s_db = new("shop", "db", "") { DataPath = "/srv/db" };
+    private static readonly ListedService s_app = new("shop", "app", "");
+    private static readonly ListedService s_wiki = new("wiki", "db", "");
 
     private readonly StateMachineCluster _cluster = new(3);
     private NetworkId _demo;
@@ -121,8 +121,8 @@ public sealed class Removed_services
     [InlineData(2, "")]
     public void A_project_keeps_a_name_that_another_has_until_it_is_down(int appHost, string bridge)
     {
-        ComposeService db = new("shop", "db", bridge);
-        ComposeService[] beside = appHost == 0 ? [s_app] : [];
+        ListedService db = new("shop", "db", bridge);
+        ListedService[] beside = appHost == 0 ? [s_app] : [];
         Report(1, s_wiki);
         Report(appHost, s_app);
         Report(0, [.. beside, db]);
@@ -178,7 +178,7 @@ public sealed class Removed_services
         return endpoint with { Owner = Id(host), Record = endpoint.Record with { Labels = labels } };
     }
 
-    private ReportNetworkUses ReportOf(params ComposeService[] services)
+    private ReportNetworkUses ReportOf(params ListedService[] services)
     {
         ImmutableSortedDictionary<NetworkId, NetworkUse> none = ImmutableSortedDictionary<NetworkId, NetworkUse>.Empty;
         NetworkUse use = NetworkUse.Of(services.Select(one => one.Title)).WithServices(services);
@@ -188,7 +188,7 @@ public sealed class Removed_services
         };
     }
 
-    private void Report(int host, params ComposeService[] services) => Send(host, ReportOf(services));
+    private void Report(int host, params ListedService[] services) => Send(host, ReportOf(services));
 
     private void Send(int host, ReportNetworkUses report)
     {

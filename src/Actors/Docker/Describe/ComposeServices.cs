@@ -5,8 +5,8 @@ namespace MeshNet.Actors.Docker.Describe;
 /// <summary>Lists this host's Compose services, running or not, for each <see cref="NetworkUse"/>.</summary>
 internal sealed class ComposeServices
 {
-    private readonly List<(NetworkId Network, ComposeService Service)> _onMesh = [];
-    private readonly List<ComposeService> _onBridges = [];
+    private readonly List<(NetworkId Network, ListedService Service)> _onMesh = [];
+    private readonly List<ListedService> _onBridges = [];
     private readonly SortedSet<string> _titles = new(StringComparer.Ordinal);
 
     /// <summary>Of all services, on whichever network.</summary>
@@ -27,7 +27,7 @@ internal sealed class ComposeServices
             return;
         }
 
-        ComposeService service = new(project, name, Bridge: "")
+        ListedService service = new(project, name, Bridge: "")
         {
             HasSeparateData = SwitchLabel.Read(container.Labels, EngineNames.SeparateDataLabel) == true,
         };
@@ -46,9 +46,9 @@ internal sealed class ComposeServices
     }
 
     /// <summary>The services on that network, and those on the bridges of their projects.</summary>
-    public IEnumerable<ComposeService> Of(NetworkId network)
+    public IEnumerable<ListedService> Of(NetworkId network)
     {
-        ComposeService[] here = [.. _onMesh.Where(one => one.Network == network).Select(one => one.Service)];
+        ListedService[] here = [.. _onMesh.Where(one => one.Network == network).Select(one => one.Service)];
         HashSet<string> projects = [.. here.Select(one => one.Project)];
         return here.Concat(_onBridges.Where(one => projects.Contains(one.Project)))
             .GroupBy(one => $"{one.Project} {one.Name} {one.Bridge}")

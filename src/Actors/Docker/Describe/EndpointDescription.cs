@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
 

@@ -34,7 +34,7 @@ internal sealed class SplitData(ProblemReporter problems)
             return replicated;
         }
 
-        return replicated.With(ContainerLabels.LocalData, new ComposeService(project, service, Bridge: "").Title);
+        return replicated.With(ContainerLabels.LocalData, new ListedService(project, service, Bridge: "").Title);
     }
 
     public void Follow(MeshView view)
@@ -87,7 +87,7 @@ internal sealed class SplitData(ProblemReporter problems)
     private static string Describe(MeshView view, NetworkView network, NodeId host, string service)
     {
         string name = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
-        ComposeService? removed = network.Uses.GetValueOrDefault(host)?.Services
+        ListedService? removed = network.Uses.GetValueOrDefault(host)?.Services
             .FirstOrDefault(one => one.IsRemoved && one.Title == service);
         return removed?.DataPath.Split('/') switch
         {

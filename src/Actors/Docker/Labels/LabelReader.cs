@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>Parses one container's labels, with an error for each invalid one.</summary>

@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Dns;
-
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>

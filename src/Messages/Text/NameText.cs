@@ -1,4 +1,4 @@
-namespace MeshNet.Protocol.Dns;
+namespace MeshNet.Messages;
 
 /// <summary>A name or a slice of one, without a string allocation. A query's name is in a borrowed buffer: copy it to keep it.</summary>
 public readonly record struct NameText(ReadOnlyMemory<char> Characters)

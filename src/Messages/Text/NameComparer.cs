@@ -1,4 +1,4 @@
-namespace MeshNet.Protocol.Dns;
+namespace MeshNet.Messages;
 
 /// <summary>
 /// DNS name equality (RFC 4343): only ASCII letters are case-folded. Used for all container, alias and network names, so that names that a resolver cannot

@@ -4,7 +4,7 @@ namespace MeshNet.Messages;
 
 /// <summary>A Compose service on one host, whether its containers run or not.</summary>
 /// <param name="Bridge">Empty on the mesh network itself; otherwise a local network of the same project.</param>
-public sealed record ComposeService(string Project, string Name, string Bridge)
+public sealed record ListedService(string Project, string Name, string Bridge)
 {
     [Flags]
     private enum Flags : byte
@@ -57,9 +57,9 @@ public sealed record ComposeService(string Project, string Name, string Bridge)
         }
     }
 
-    internal static ComposeService Read(ref WireReader reader)
+    internal static ListedService Read(ref WireReader reader)
     {
-        ComposeService service = new(reader.Text(), reader.Text(), reader.Text()) { Aliases = [.. reader.Texts()] };
+        ListedService service = new(reader.Text(), reader.Text(), reader.Text()) { Aliases = [.. reader.Texts()] };
         Flags flags = (Flags)reader.Byte();
         return service with
         {
