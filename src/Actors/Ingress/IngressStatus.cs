@@ -77,11 +77,11 @@ public static class IngressProblems
     public static readonly ProblemType<(string port, string container, string hosts, string entry)> NotPublic = new(
         "ingress-closed-on-public-hosts",
         Severity.Notice,
-        "port {port} of container {container} stays closed on {hosts}, where the internet could reach it",
+        "port {port} of container {container} stays closed on {hosts}, where the internet or another site could reach it",
         Remedy.Steps("to open it there, write meshnet.ingress={entry}"))
     {
-        Help = "A label that names no host opens a port on hosts with a public address only if the container's own "
-            + "host has one. Naming the port's hosts after an `@`, public or not, ends this notice.",
+        Help = "A label that names no host opens a port on hosts with a public address, or at another site, only if "
+            + "the container's own host has a public address. Naming the port's hosts after an `@` ends this notice.",
     };
 
     public static readonly ProblemType<(string port, string container, string service)> PortConflict = new(

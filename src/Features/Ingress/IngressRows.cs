@@ -76,7 +76,7 @@ public static class IngressRows
     {
         if (!member.ClosedOn.IsEmpty)
         {
-            return $" (not on public hosts, unless its label is {member.EntryForPublicHosts(view)})";
+            return $" (not on public hosts or at other sites, unless its label is {member.EntryForPublicHosts(view)})";
         }
 
         bool isUniform = member.IsEverywhere || service.Members.All(other => other.Port.Hosts == member.Port.Hosts);

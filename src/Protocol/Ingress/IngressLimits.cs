@@ -17,8 +17,8 @@ public sealed record IngressLimits(bool IsEnabled, ValueArray<IPAddress> Address
     public string? FindExclusion(IngressService service, NodeRecord host) =>
         service.Hosts?.ToArray() is { } names && !names.Any(name => IngressService.IsNamed(host, name)) ? $"its label names only {Printable.List([.. names])}"
         : !service.Members.Any(member => member.AsksFor(host))
-            ? $"this host has a public address, so the label must name it, as in {service.Ports.Numbers}:"
-                + $"{service.Members[0].Port.ContainerPorts}@{host.Name}"
+            ? "this host is public or at another site than the container, so the label must name it, as in "
+                + $"{service.Ports.Numbers}:{service.Members[0].Port.ContainerPorts}@{host.Name}"
         : !IsEnabled ? "meshnet.ingress.enabled is off"
         : FindUnlisted(service.Ports);
 

@@ -40,15 +40,14 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
     internal static ImmutableArray<IngressService> AllOf(
         IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants,
-        ImmutableSortedDictionary<NodeId, NodeRecord> publicHosts) => WithoutOverlaps(
+        Sites sites) => WithoutOverlaps(
     [
         .. from claimant in claimants
            where !claimant.Endpoint.HasExited
            from port in claimant.Endpoint.Record.Ingress
-           let isPrivate = port.Hosts is null && !publicHosts.ContainsKey(claimant.Endpoint.Owner)
            group new IngressMember(claimant.Network, claimant.Endpoint, port)
            {
-               ClosedOn = isPrivate ? [.. publicHosts.Values] : [],
+               ClosedOn = port.Hosts is null ? sites.ClosedFor(claimant.Endpoint.Owner) : [],
            }
                by (port.Port, port.Protocol, port.Further) into asked
            orderby asked.Key
@@ -127,12 +126,12 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
     public bool IsEverywhere => Port.Hosts is null;
 
     /// <summary>
-    /// The hosts with a public address, if its own host has none and its label names no place. A server that joins
-    /// must not publish what was meant for the LAN (I19).
+    /// The public hosts and those at other sites, if its own host is not public and its label names no place. A server
+    /// that joins must not publish what was meant for the LAN (I19).
     /// </summary>
     public ValueArray<NodeRecord> ClosedOn { get; init; } = [];
 
-    /// <summary>The entry of a label that opens the port on its own host and on those public ones.</summary>
+    /// <summary>The entry of a label that opens the port on its own host and on those of <see cref="ClosedOn"/>.</summary>
     public string EntryForPublicHosts(MeshView view)
     {
         IEnumerable<NodeRecord?> hosts = ClosedOn.Prepend(view.Nodes.GetValueOrDefault(Host));

@@ -5,7 +5,7 @@ public sealed class IngressServices
 {
     private readonly SortedDictionary<(NetworkId Network, EndpointId), EndpointView> _claimants = [];
     private ImmutableSortedDictionary<NetworkId, NetworkView> _networks = ImmutableSortedDictionary<NetworkId, NetworkView>.Empty;
-    private ImmutableSortedDictionary<NodeId, NodeRecord> _public = ImmutableSortedDictionary<NodeId, NodeRecord>.Empty;
+    private Sites? _sites;
     private MeshView? _hostsRead;
 
     /// <summary>The same array until one of them changes.</summary>
@@ -29,24 +29,24 @@ public sealed class IngressServices
         }
 
         _networks = view.Networks;
-        hasChanged |= _claimants.Count > 0 && FollowPublicHosts(view);
+        hasChanged |= (hasChanged || _claimants.Count > 0) && FollowSites(view);
         if (hasChanged)
         {
-            All = IngressService.AllOf(_claimants.Select(claimant => (claimant.Key.Network, claimant.Value)), _public);
+            All = IngressService.AllOf(_claimants.Select(claimant => (claimant.Key.Network, claimant.Value)), _sites!);
         }
     }
 
     /// <returns>Whether they have changed.</returns>
-    private bool FollowPublicHosts(MeshView view)
+    private bool FollowSites(MeshView view)
     {
         if (_hostsRead is not null && HostPaths.AreSame(_hostsRead, view))
         {
             return false;
         }
 
-        ImmutableSortedDictionary<NodeId, NodeRecord> former = _public;
-        _public = PublicHosts.Of(view);
+        Sites? former = _sites;
+        _sites = new(view);
         _hostsRead = view;
-        return !former.SequenceEqual(_public);
+        return former is null || _sites.DifferFrom(former);
     }
 }

@@ -33,9 +33,10 @@ internal static class KernelChecks
     public static IEnumerable<IngressTarget> TargetsOf(Host host, int port) =>
         host.Ingress.Routes.Where(route => route.Port == port).SelectMany(route => route.Targets);
 
-    /// <summary>A public host opens no port for a private one unless a label names it (I19).</summary>
+    /// <summary>A private host's ports open only at its own site, unless a label names other hosts (I19).</summary>
     public static bool KeepsPortsClosed(Host host, Host owner) =>
-        !LocalUnderlay.IsPrivate(host.Address.Address) && LocalUnderlay.IsPrivate(owner.Address.Address);
+        LocalUnderlay.IsPrivate(owner.Address.Address)
+        && (!LocalUnderlay.IsPrivate(host.Address.Address) || host.Network.Lan != owner.Network.Lan);
 
     /// <summary>The addresses to which a kernel sends containers' packets in clear, or accepts them from.</summary>
     public static IEnumerable<IPAddress> ClearPeers(Host host)
@@ -132,7 +133,7 @@ internal static class KernelChecks
         Require(hasEntry, "I2", $"{host.Name} has no overlay entry for {peer.Name}");
         if (KeepsPortsClosed(host, peer))
         {
-            Require(!TargetsOf(host, port).Any(), "I19", $"the public {host.Name} opens port {port} of {peer.Name}");
+            Require(!TargetsOf(host, port).Any(), "I19", $"the foreign {host.Name} opens port {port} of {peer.Name}");
             return;
         }
 
