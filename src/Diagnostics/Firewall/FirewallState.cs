@@ -25,9 +25,6 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
     /// <summary>The ingress ports that the input chains close to a gateway bridge.</summary>
     public ImmutableArray<InboundTraffic> BlockedIngress { get; init; } = [];
 
-    /// <summary>The open ingress ports, and the command that makes DOCKER-USER cover them; null if it does.</summary>
-    public (string Ports, string Command)? UncoveredIngress { get; init; }
-
     /// <summary>The conntrack table's entries, and its limit, which is 0 if there is none.</summary>
     public (long Count, long Limit) Conntrack { get; init; }
 
@@ -46,7 +43,6 @@ public sealed record FirewallState(ImmutableArray<ProbedBridge> Probes)
             LacksHairpin ? FirewallProblems.NoHairpin.Raise(EngineGateway.NetworkName) : null,
             .. Probes.Where(probe => NotForwarding.IsEmpty && !(probe.IsDockers && NeedsDockerRestart)).Select(Egress),
             .. BlockedIngress.GroupBy(PlaceOf).Select(same => Blocked([.. same])),
-            UncoveredIngress is { } open ? FirewallProblems.IngressUncovered.Raise("DOCKER-USER", open) : null,
             IsConntrackNearlyFull
                 ? FirewallProblems.ConntrackFull.Raise("", (Conntrack.Count, Conntrack.Limit, Conntrack.Limit * 4))
                 : null,

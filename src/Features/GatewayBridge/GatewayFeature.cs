@@ -27,7 +27,7 @@ public static class GatewayFeature
         [
             FirewallProblems.DockerRulesMissing, FirewallProblems.EgressBlocked, FirewallProblems.NoMasquerade,
             FirewallProblems.NoHairpin, FirewallProblems.EgressRestricted,
-            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops, FirewallProblems.IngressUncovered,
+            FirewallProblems.IngressBlocked, FirewallProblems.DockerTableDrops,
         ]))
     {
         Question = new("the gateway bridge", parts => parts.Of<GatewayBridgeActor>(), new GetGatewayStatus()),

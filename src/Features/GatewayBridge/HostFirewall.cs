@@ -90,7 +90,6 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
         {
             BlockedIngress =
                 [.. probes.SelectMany(probe => _probe.FindBlocked(probe.Name, Senders(probe.Name), ports))],
-            UncoveredIngress = ingress.IsEmpty ? null : FindUncovered(ingress, probes),
             Conntrack = (ReadConntrack("count"), ReadConntrack("max")),
             HasDockerRules = _docker is null || tables.Contains(DockerTable.Name)
                 || IptablesBackends.InUse(host).Any(DockerChains.HasJumps),
@@ -108,15 +107,6 @@ internal sealed class HostFirewall(GatewayHost host, IEngine engine) : IHostFire
 
     private long ReadConntrack(string name) =>
         long.Parse(Sysctl.Read(host.Namespace, $"netfilter/nf_conntrack_{name}") ?? "0", CultureInfo.InvariantCulture);
-
-    private (string, string)? FindUncovered(ImmutableArray<PortRange> ingress, ImmutableArray<ProbedBridge> bridges)
-    {
-        IPNetwork[] subnets = [.. bridges.Select(bridge => bridge.Subnet.ToNetwork())];
-        string? command = IptablesBackends.InUse(host)
-            .Select(one => new IngressCoverage(chain => one.Rules(Filter, chain), subnets).FindRemedy(one.Name))
-            .FirstOrDefault(remedy => remedy is not null);
-        return command is null ? null : (Printable.List([.. ingress.Select(ports => $"{ports}")]), command);
-    }
 
     /// <returns>Null if there is no such bridge.</returns>
     private ProbedBridge? Probe(string bridge)

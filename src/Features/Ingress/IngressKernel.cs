@@ -3,9 +3,7 @@ using MeshNet.Features.Ports;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Ingress;
-using MeshNet.Linux.Links;
 using MeshNet.Linux.Monitoring;
-using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Protocol.Ingress;
 
@@ -14,13 +12,12 @@ namespace MeshNet.Features.Ingress;
 /// <summary>Forwards ports of this host to services: by nftables DNAT where possible, otherwise by a userspace proxy.</summary>
 public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressKernel
 {
-    private readonly ForwardRules _forward = new(host, IngressRules.Chain);
+    private readonly IngressChains _chains = new(host, AddressFamily.InterNetwork);
     private readonly Ipv6Ports _ipv6 = new(host, ports.IngressAddresses);
     private readonly AttachedContainers _containers = new(host);
-    private ImmutableArray<string> _forwarded = [];
 
     /// <summary>What the rules were last written for.</summary>
-    private (ImmutableArray<IngressRoute> Routes, string[] Uplinks)? _written;
+    private (ImmutableArray<IngressRoute> Routes, HostBridges Bridges)? _written;
 
     public IngressLocation Attach(IngressBackend backend) => _containers.Attach(backend);
 
@@ -54,20 +51,20 @@ public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressK
     {
         KernelResult result = new();
         ImmutableArray<IngressRoute> open = ports.Reserve(ProxyUnlessForwarding(routes), result);
-        string[] uplinks = open.IsEmpty ? [] : FindUplinkBridges();
+        HostBridges bridges = open.IsEmpty ? HostBridges.None : HostBridges.Read(host.Netlink);
         IngressContainer[] containers = [.. open.SelectMany(route => route.Containers).Distinct()];
         result.Try(KernelObject.Entry, "routes", () => _containers.EnsureRoutes(containers));
         if (!isIncremental && _written is { } last
-            && !(last.Routes.SequenceEqual(open) && last.Uplinks.SequenceEqual(uplinks)))
+            && !(last.Routes.SequenceEqual(open) && last.Bridges == bridges))
         {
             // A change of the host, such as a new bridge, is no drift, so its edits must not count as a repair.
             // Whatever fails here fails again below.
-            WriteRules(open, uplinks, isIncremental: true, new());
+            WriteRules(open, bridges, isIncremental: true, new());
         }
 
-        _written = (open, uplinks);
+        _written = (open, bridges);
         int earlierEdits = result.Edits.Count;
-        WriteRules(open, uplinks, isIncremental, result);
+        WriteRules(open, bridges, isIncremental, result);
         bool wereRulesRepaired = !isIncremental && result.Edits.Count > earlierEdits;
         if (!result.Faults.Any(fault => fault.Key == IngressRules.Table))
         {
@@ -88,48 +85,28 @@ public sealed class IngressKernel(GatewayHost host, HostPorts ports) : IIngressK
         static IngressTarget Proxied(IngressTarget target) => target.IsHere ? target : target with { IsProxied = true };
     }
 
-    private void WriteRules(ImmutableArray<IngressRoute> open, string[] uplinks, bool isIncremental, KernelResult result)
+    private void WriteRules(
+        ImmutableArray<IngressRoute> open, HostBridges bridges, bool isIncremental, KernelResult result)
     {
         ImmutableArray<IPAddress> addresses = ports.IngressAddresses;
-        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, uplinks), host.Namespace);
+        NftablesTable table = new(IngressRules.Table, [], IngressRules.Body(open, addresses, bridges), host.Namespace);
         if (open.IsEmpty)
         {
             result.TryEdit(KernelObject.Rules, IngressRules.Table, table.Delete);
-            result.TryEdit(KernelObject.Rules, IngressRules.Chain, _forward.Delete);
-            _forwarded = [];
+            result.TryEdit(KernelObject.Rules, IngressRules.Chain, _chains.DeleteForwarded);
         }
         else
         {
             result.TryEdit(KernelObject.Rules, IngressRules.Table, () => isIncremental ? table.Replace() : table.Ensure());
-            ImmutableArray<string> forward = IngressRules.Forward(open);
-            if (!isIncremental || !forward.SequenceEqual(_forwarded))
-            {
-                result.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _forward.Ensure(forward));
-                _forwarded = forward;
-            }
+            result.TryEdit(KernelObject.Rules, IngressRules.Chain, () => _chains.EnsureForwarded(open, isIncremental));
         }
 
-        result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _ipv6.Converge(open, uplinks, isIncremental, result));
+        IEnumerable<IngressRoute> proxied = open.Where(route => route.Targets.Any(target => target.IsProxied));
+        result.Try(KernelObject.Rules, IngressChains.ProxiedChain, () =>
+            _chains.EnsureProxied(proxied, addresses, [.. bridges.Uplinks], isIncremental));
+        _ipv6.Converge(open, bridges, isIncremental, result);
         IngressRoute[] large = [.. open.Where(route => route.Exclusion is null && RangeRules.IsLarge(route))];
         NftablesTable ranges = new(RangeRules.Table, [], IngressRules.RangesBody(large, addresses), host.Namespace);
         result.TryEdit(KernelObject.Rules, ranges.Name, () => large.Length == 0 ? ranges.Delete() : ranges.Ensure());
-    }
-
-    /// <summary>
-    /// The names of the bridges that lead to other machines, such as br0. The rest lead to containers.
-    /// </summary>
-    private string[] FindUplinkBridges()
-    {
-        LinkOperations links = host.Netlink.Links;
-        return
-        [
-            .. from bridge in links.ListOfKind("bridge")
-               where bridge.Group != OverlayNames.LinkGroup && !links.ListPorts(bridge.Index).All(IsOfContainer)
-               select bridge.Name,
-        ];
-
-        // On a host that is itself a container, the uplink is a veth too, but has a name such as eth0.
-        static bool IsOfContainer(Link port) =>
-            port.Group == OverlayNames.LinkGroup || port.Name.StartsWith("veth", StringComparison.Ordinal);
     }
 }

@@ -8,12 +8,14 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Features.Ingress;
 
-/// <summary>The firewall rules that forward IPv6 clients. A host gets none before a port has <see cref="IngressRoute.Ipv6Targets"/>: it may lack ip6tables.</summary>
+/// <summary>
+/// The firewall rules for IPv6 clients. A host may lack ip6tables, so it gets those that forward them only once a port
+/// has <see cref="IngressRoute.Ipv6Targets"/>.
+/// </summary>
 /// <param name="addresses">Those at which the ports open; none for all.</param>
 internal sealed class Ipv6Ports(GatewayHost host, ImmutableArray<IPAddress> addresses)
 {
-    private readonly ForwardRules _forward = new(host, IngressRules.Chain, AddressFamily.InterNetworkV6);
-    private ImmutableArray<string> _forwarded = [];
+    private readonly IngressChains _chains = new(host, AddressFamily.InterNetworkV6);
 
     /// <summary>Forwarding is the operator's to switch on, because a forwarding host ignores router advertisements.</summary>
     public Ipv6Forwarding Read()
@@ -40,35 +42,39 @@ internal sealed class Ipv6Ports(GatewayHost host, ImmutableArray<IPAddress> addr
         }
     }
 
-    /// <summary>Once written, the rules stay as long as any port does, because open connections need them.</summary>
-    public void Converge(ImmutableArray<IngressRoute> routes, string[] uplinks, bool isIncremental, KernelResult result)
+    public void Converge(
+        ImmutableArray<IngressRoute> routes, HostBridges bridges, bool isIncremental, KernelResult result)
     {
-        NftablesTable table = new(IngressRules.Ipv6Table, [], IngressRules.Ipv6Body(routes, addresses, uplinks), host.Namespace);
-        if (routes.All(route => !route.AllIpv6Targets.Any()) && _forwarded.IsEmpty && table.Read() is null)
+        result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () =>
+            _chains.EnsureProxied(routes, addresses, [.. bridges.Uplinks], isIncremental));
+        result.Try(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => Forward(routes, bridges, isIncremental, result));
+    }
+
+    /// <summary>Once written, the rules stay as long as any port does, because open connections need them.</summary>
+    private void Forward(
+        ImmutableArray<IngressRoute> routes, HostBridges bridges, bool isIncremental, KernelResult result)
+    {
+        NftablesTable table = TableFor(routes);
+        if (routes.All(route => !route.AllIpv6Targets.Any()) && !_chains.HasForwardRules && table.Read() is null)
         {
             return;
         }
 
         if (routes.IsEmpty)
         {
-            _forwarded = [];
-            result.Edited(table.Delete()).Edited(_forward.Delete());
+            result.Edited(table.Delete()).Edited(_chains.DeleteForwarded());
             return;
         }
 
-        ImmutableArray<string> forward = IngressRules.Forward(routes);
-        if (!isIncremental || !forward.SequenceEqual(_forwarded))
-        {
-            if (!result.TryEdit(KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _forward.Ensure(forward)))
-            {
-                // FORWARD might drop what DNAT sends there, so the proxy takes over.
-                table = new(table.Name, [], IngressRules.Ipv6Body([], addresses, uplinks), host.Namespace);
-            }
+        bool isAccepted = result.TryEdit(
+            KernelObject.Rules, IIngressKernel.Ipv6Rules, () => _chains.EnsureForwarded(routes, isIncremental));
 
-            _forwarded = forward;
-        }
-
+        // FORWARD might drop what DNAT sends there, so the proxy takes over.
+        table = isAccepted ? table : TableFor([]);
         result.Edited(isIncremental ? table.Replace() : table.Ensure());
+
+        NftablesTable TableFor(ImmutableArray<IngressRoute> some) =>
+            new(IngressRules.Ipv6Table, [], IngressRules.Ipv6Body(some, addresses, bridges), host.Namespace);
     }
 
     /// <summary>We can add our rules to ip6tables' chain, but not to another table's.</summary>

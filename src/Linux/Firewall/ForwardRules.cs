@@ -12,6 +12,7 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
     public const string Filter = "filter";
     public const string UserChain = "DOCKER-USER";
     public const string ForwardChain = "FORWARD";
+    public const string InputChain = "INPUT";
 
     private const string Accept = "-j ACCEPT";
     private const string ToUserChain = $"-j {UserChain}";
@@ -24,6 +25,12 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
 
     /// <returns>A description of the change; null if there was no such chain.</returns>
     public string? Delete() => InEachBackend("removed", Delete);
+
+    /// <summary>The commands that give a chain of ours its rules; none if it has them.</summary>
+    internal static IEnumerable<string> Rewrite(string chain, string[]? present, IReadOnlyCollection<string> wanted) =>
+        present?.SequenceEqual(wanted) == true
+            ? []
+            : wanted.Select(rule => $"-A {chain} {rule}").Prepend($":{chain} - [0:0]");
 
     /// <summary>Where a jump of ours may stand among FORWARD's other rules, and where a new one goes: each as the number of rules before it.</summary>
     internal static (int First, int Last, int Best) PlaceAmong(string[] others)
@@ -60,7 +67,7 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
 
         // After a flush FORWARD no longer jumps to DOCKER-USER. That jump is Docker's to restore, but the operator's rules must see our traffic meanwhile.
         string[] wanted = user is null || forward.Contains(ToUserChain) ? [.. rules] : [.. rules.SelectMany(AfterUserChain)];
-        List<string> commands = present?.SequenceEqual(wanted) == true ? [] : [$":{chain} - [0:0]", .. wanted.Select(rule => $"-A {chain} {rule}")];
+        List<string> commands = [.. Rewrite(chain, present, wanted)];
         commands.AddRange(IptablesCommand.Place(ForwardChain, forward, Jump, PlaceAmong([.. forward.Where(rule => rule != Jump)])));
         iptables.Commit(Filter, commands);
         bool hadRules = present?.Where(rule => !rule.EndsWith(ToUserChain, StringComparison.Ordinal)).SequenceEqual(rules) == true;
@@ -85,6 +92,7 @@ public sealed class ForwardRules(GatewayHost host, string chain, AddressFamily f
         }
 
         iptables.RemoveRule(Filter, ForwardChain, "-j", chain);
+        iptables.RemoveRule(Filter, InputChain, "-j", chain);
         iptables.Commit(Filter, [$"-F {chain}", $"-X {chain}"]);
         return true;
     }

@@ -21,6 +21,14 @@ public static class IptablesBackends
             : [usual];
     }
 
+    /// <summary>Whether either backend has a filter table. If not, the host may lack the program too.</summary>
+    public static bool HasFilter(GatewayHost host, AddressFamily family)
+    {
+        bool isIpv6 = family == AddressFamily.InterNetworkV6;
+        return IptablesCache.HasLegacyTable(host.Namespace, isIpv6, ForwardRules.Filter)
+            || NftablesTable.Exists($"{(isIpv6 ? "ip6" : "ip")} {ForwardRules.Filter}", host.Namespace);
+    }
+
     /// <param name="rule">The rule's table, chain and text, separated by spaces.</param>
     /// <returns>A description of the change; null if no backend had the rule.</returns>
     public static string? RemoveRule(GatewayHost host, string rule)

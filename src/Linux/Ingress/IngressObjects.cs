@@ -1,3 +1,4 @@
+using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Plans;
 using MeshNet.Protocol.Ingress;
@@ -48,8 +49,14 @@ public static class IngressObjects
             RemoveRouting = (netlink, _) => new ContainerReplies(netlink).RemoveRouting(),
         },
         .. Chains(IngressRules.Chain, "ingress ports", IngressRules.Ipv6Table),
-        Table(KernelPlace.Host, IngressRules.Table, "ingress ports", IngressRules.Body([s_port], [])),
-        Table(KernelPlace.Host, IngressRules.Ipv6Table, "IPv6 ingress", IngressRules.Ipv6Body([s_port], [])),
+        .. Chains(BridgeRuleCopies.Chain, "your rules for the gateway bridges, for ingress", IngressRules.Ipv6Table),
+        .. Chains(IngressChains.ProxiedChain, "your rules in DOCKER-USER, for proxied clients", IngressRules.Table),
+        Table(KernelPlace.Host, IngressRules.Table, "ingress ports", IngressRules.Body([s_port], [], HostBridges.None)),
+        Table(
+            KernelPlace.Host,
+            IngressRules.Ipv6Table,
+            "IPv6 ingress",
+            IngressRules.Ipv6Body([s_port], [], HostBridges.None)),
         Table(KernelPlace.Host, RangeRules.Table, "large ingress ranges", IngressRules.RangesBody([s_range], [])),
         Table(KernelPlace.Container, ReplyRules.Table, "replies to ingress clients", s_replies.Body),
         new(

@@ -1,12 +1,11 @@
 using MeshNet.Linux.Host;
-using MeshNet.Linux.Names;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Linux.Ingress;
 
-/// <summary>Firewall rules for service ports: our own nftables table, replaced as a whole, and accept rules for Docker's FORWARD chain.</summary>
+/// <summary>Firewall rules for service ports: our own nftables table, which is replaced as a whole.</summary>
 public static class IngressRules
 {
     /// <summary>nftables' family and name of the table.</summary>
@@ -19,16 +18,6 @@ public static class IngressRules
 
     private static readonly IPNetwork s_linkLocal = IPNetwork.Parse("fe80::/10");
 
-    /// <summary>Accepts the DNAT traffic in both directions, which Docker's FORWARD chain would drop.</summary>
-    public static ImmutableArray<string> Forward(IEnumerable<IngressRoute> routes) =>
-    [
-        $"-i {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
-        $"-o {OverlayNames.TransitPrefix}+ -m conntrack --ctstate DNAT -j ACCEPT",
-        .. routes.Where(route => route.Exclusion is null).Select(route =>
-            $"-p {route.Protocol} -m conntrack --ctstate DNAT "
-            + $"--ctorigdstport {route.Ports.Numbers.Replace('-', ':')} -j ACCEPT"),
-    ];
-
     /// <summary>The body of <see cref="RangeRules.Table"/>.</summary>
     public static string RangesBody(IngressRoute[] routes, ImmutableArray<IPAddress> addresses) =>
         RangeRules.Body(routes, Entry(addresses, "ip", "ip6"));
@@ -38,9 +27,8 @@ public static class IngressRules
     /// itself, where the proxy handles it.
     /// </summary>
     /// <param name="addresses">Those at which the ports open; none for all.</param>
-    /// <param name="uplinks">The names of the bridges that lead to other machines.</param>
-    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => $$"""
-        {{Forwarding([.. routes.Select(ForIpv4)], TransitAddresses.V4, addresses, uplinks)}}
+    public static string Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, HostBridges bridges) => $$"""
+        {{Forwarding([.. routes.Select(ForIpv4)], TransitAddresses.V4, addresses, bridges)}}
         chain output {
             type nat hook output priority {{HookPriority.IngressPort}}; policy accept;
             ip daddr 127.0.0.0/8 accept
@@ -62,11 +50,11 @@ public static class IngressRules
         """;
 
     /// <summary>The same for <see cref="IngressRoute.Ipv6Targets"/>. This host's own connections, and link-local ones, are proxied too.</summary>
-    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, params string[] uplinks) => Forwarding(
+    public static string Ipv6Body(IReadOnlyCollection<IngressRoute> routes, ImmutableArray<IPAddress> addresses, HostBridges bridges) => Forwarding(
         [.. routes.Select(ForIpv6)],
         TransitAddresses.V6,
         addresses,
-        uplinks);
+        bridges);
 
     private static IngressRoute ForIpv4(IngressRoute route) => route with
     {
@@ -85,11 +73,12 @@ public static class IngressRules
     /// <summary>The chains that both address families have.</summary>
     /// <param name="routes">With only the targets of that family.</param>
     private static string Forwarding(
-        IngressRoute[] routes, TransitAddresses family, ImmutableArray<IPAddress> addresses, string[] uplinks)
+        IngressRoute[] routes, TransitAddresses family, ImmutableArray<IPAddress> addresses, HostBridges bridges)
     {
         string ip = family.Keyword;
         IEnumerable<IngressRoute> open = routes.Where(route => route.Exclusion is null);
         DeliveryRules delivery = new(routes, family);
+        IEnumerable<string> uplinks = bridges.Uplinks;
         return $$"""
             {{(routes.Any(route => route.MayRetry) ? RefusalRetry.Body($"ct label {IngressMark.RetryLabel}") : "")}}
             {{string.Concat(routes.SelectMany(Targets))}}
@@ -122,13 +111,15 @@ public static class IngressRules
             }
             {{delivery.Chains}}
             {{LinkChains(routes, family)}}
+            {{delivery.ForOperator(bridges.StandIn)}}
             # A packet whose link is missing must not take the default route.
             chain forward {
                 type filter hook forward priority {{HookPriority.BeforeFilter}}; policy accept;
                 {{delivery.Accept}}
-                oifname {{IngressLinks.Names}} ct status dnat accept
+                oifname {{IngressLinks.Names}} ct status dnat goto show
                 {{ip}} daddr {{family.Containers}} drop
             {{string.Concat(Hops(routes.SelectMany(route => route.AllTargets)).Select(Guard))}}
+                {{ip}} daddr {{family.Hosts}} ct status dnat goto show
             }
             chain own_connections {
                 type filter hook output priority {{HookPriority.IngressOwnCalls}}; policy accept;

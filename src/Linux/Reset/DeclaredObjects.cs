@@ -88,7 +88,7 @@ public sealed class DeclaredObjects
             case DeclaredKind.IptablesChain:
                 _result.Edited(new ForwardRules(Host, declared.Name).Delete());
                 break;
-            case DeclaredKind.Ip6tablesChain:
+            case DeclaredKind.Ip6tablesChain when IptablesBackends.HasFilter(Host, AddressFamily.InterNetworkV6):
                 _result.Edited(new ForwardRules(Host, declared.Name, AddressFamily.InterNetworkV6).Delete());
                 break;
             case DeclaredKind.NftablesTable:

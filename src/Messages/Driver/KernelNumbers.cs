@@ -76,8 +76,14 @@ public static class HookPriority
     /// <summary>An edge's server forwards only what its own Docker and firewalld did not translate.</summary>
     public const string EdgeServerPorts = "-50";
 
+    /// <summary>An edge's visitor is checked before ingress changes its destination for the operator's rules.</summary>
+    public const string EdgeVisitors = "-2";
+
     /// <summary>Marks are set, and links checked, just before Docker's FORWARD chain.</summary>
     public const string BeforeFilter = "-1";
+
+    /// <summary>An ingress packet gets its addresses back after Docker's FORWARD chain.</summary>
+    public const string AfterFilter = "1";
 
     /// <summary>firewalld checks the IPv6 reverse path at 10.</summary>
     public const string BeforeFirewalld = "9";
@@ -97,7 +103,7 @@ public static class HookPriority
     /// <summary>The VXLAN port's guard sees the result of every masquerade.</summary>
     public const string AfterSourceNat = "300";
 
-    /// <summary>An ingress packet gets its true destination and its TTL after every SNAT.</summary>
+    /// <summary>An ingress packet gets its TTL after every SNAT.</summary>
     public const string IngressDelivery = "301";
 
     /// <summary>A packet from an edge loses its destination after every rule that reads it.</summary>

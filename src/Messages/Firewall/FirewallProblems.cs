@@ -72,19 +72,6 @@ public static class FirewallProblems
         Help = "Connections from a host's own containers pass its input chain, which ufw closes by default. Doctor prints the command that allows them.",
     };
 
-    public static readonly ProblemType<(string ports, string command)> IngressUncovered = new(
-        "ingress-bypasses-firewall",
-        Severity.Warning,
-        "rules in DOCKER-USER close published ports by the containers' addresses, but do not cover ingress: {ports}. "
-            + "The fix closes all of these, until the next boot",
-        Remedy.Fix("{command}"))
-    {
-        Delay = RepairTime,
-        Help = "ufw-docker writes such rules. In that chain, ingress connections go to 240.0.0.0/4. "
-            + "Add the command's rule to your saved rules. To leave ingress open and end this problem, run "
-            + "`iptables -A DOCKER-USER -d 240.0.0.0/4 -j RETURN`.",
-    };
-
     public static readonly ProblemType<(long count, long limit, long larger)> ConntrackFull = new(
         GatewayProblems.ForwardingOff,
         "the host's conntrack table has {count} of {limit} entries, and drops new connections when it is full",

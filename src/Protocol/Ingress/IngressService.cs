@@ -40,7 +40,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
     internal static ImmutableArray<IngressService> AllOf(
         IEnumerable<(NetworkId Network, EndpointView Endpoint)> claimants,
-        Sites sites) => WithoutOverlaps(
+        HostSites sites) => WithoutOverlaps(
     [
         .. from claimant in claimants
            where !claimant.Endpoint.HasExited

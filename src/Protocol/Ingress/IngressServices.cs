@@ -5,7 +5,7 @@ public sealed class IngressServices
 {
     private readonly SortedDictionary<(NetworkId Network, EndpointId), EndpointView> _claimants = [];
     private ImmutableSortedDictionary<NetworkId, NetworkView> _networks = ImmutableSortedDictionary<NetworkId, NetworkView>.Empty;
-    private Sites? _sites;
+    private HostSites? _sites;
     private MeshView? _hostsRead;
 
     /// <summary>The same array until one of them changes.</summary>
@@ -44,7 +44,7 @@ public sealed class IngressServices
             return false;
         }
 
-        Sites? former = _sites;
+        HostSites? former = _sites;
         _sites = new(view);
         _hostsRead = view;
         return former is null || _sites.DifferFrom(former);

@@ -66,28 +66,30 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
         (await Get(8007)).Complains("Failed to connect");
     }
 
-    [Fact]
-    public async Task Rules_like_those_of_ufw_docker_are_reported_and_the_remedy_closes_the_port()
+    [Theory]
+    [InlineData(Home, 8014)]
+    [InlineData(Edge, 8016)]
+    public async Task Rules_like_those_of_ufw_docker_close_the_port_on_either_host(int host, int port)
     {
-        using IngressFlows flows = await Serve("chat", 8014);
-        await Shell(Home, "iptables-save >/run/saved");
-        Afterwards(() => Shell(Home, "iptables-restore </run/saved"));
-        await Shell(Home, "iptables -I DOCKER-USER -d 172.16.0.0/12 -m conntrack --ctstate NEW -j REJECT");
-        Assert.Equal("chat", (await Get(8015)).Output);
+        using IngressFlows flows = await Serve($"chat{port}", port);
+        Afterwards(() => Shell(host, "iptables -F DOCKER-USER; iptables -A DOCKER-USER -j RETURN"));
 
-        string remedy = await Remedy("ingress-bypasses-firewall");
-        Assert.Contains(remedy, (await Nat[Home].MeshNet("doctor")).Stdout, StringComparison.Ordinal);
-        await Shell(Home, remedy);
+        await Shell(host, """
+            for subnet in 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16; do
+              iptables -I DOCKER-USER -d $subnet -m conntrack --ctstate NEW -j REJECT
+            done
+            for subnet in 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16; do iptables -I DOCKER-USER -s $subnet -j RETURN; done
+            """);
 
-        (await Get(8015)).Complains("Failed to connect");
-        Assert.Equal("chat", await Shell(Edge, "curl -sS -m 5 127.0.0.1:8015"));
+        (await Get(port + 1)).Complains("Failed to connect");
+        await flows.Carry();
+        foreach (string own in (string[])["127.0.0.1", Nat[Edge].Address])
+        {
+            Assert.Equal($"chat{port}", await Shell(Edge, $"curl -sS -m 5 {own}:{port + 1}"));
+        }
 
-        // Doctor repeats the daemon's problems, and the daemon reads the firewall at intervals.
-        await Eventually.Becomes(
-            "the problem ends",
-            () => Nat[Home].MeshNet("doctor"),
-            doctor => !doctor.Stdout.Contains("cover ingress", StringComparison.Ordinal),
-            NatLab.Timeout);
+        await Shell(host, $"iptables -I DOCKER-USER -p tcp -m conntrack --ctorigdstport {port + 1} -j RETURN");
+        Assert.Equal($"chat{port}", (await Get(port + 1)).Output);
     }
 
     /// <summary>The limit is the whole machine's, so a file stands in for it on this host.</summary>

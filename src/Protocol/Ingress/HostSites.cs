@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Ingress;
 /// Decides where a label that names no host keeps its port closed (I19). A cloud server behind 1:1 NAT looks like a
 /// host behind a home's router, so every other site counts as public.
 /// </summary>
-public sealed class Sites(MeshView view)
+public sealed class HostSites(MeshView view)
 {
     private const int Ipv6LanBits = 64;
 
@@ -13,7 +13,7 @@ public sealed class Sites(MeshView view)
         [IPNetwork.Parse("100.64.0.0/10"), IPNetwork.Parse("fd7a:115c:a1e0::/48")];
 
     private readonly HostPaths _paths = new(view);
-    private readonly Dictionary<NodeId, ValueArray<NodeRecord>> _closed = [];
+    private readonly SortedDictionary<NodeId, ValueArray<NodeRecord>> _closed = [];
 
     /// <summary>The hosts that do not open the ports of this host's containers: none if it is public itself.</summary>
     public ValueArray<NodeRecord> ClosedFor(NodeId owner)
@@ -32,7 +32,7 @@ public sealed class Sites(MeshView view)
     }
 
     /// <summary>Whether these sites answer differently for a host that the former ones were asked about.</summary>
-    public bool DifferFrom(Sites former) => former._closed.Any(known => ClosedFor(known.Key) != known.Value);
+    public bool DifferFrom(HostSites former) => former._closed.Any(known => ClosedFor(known.Key) != known.Value);
 
     private static bool IsPublicIpv4(IPAddress address) =>
         address.GetAddressBytes().Length == sizeof(uint) && EgressRule.IsPublic(address, []);

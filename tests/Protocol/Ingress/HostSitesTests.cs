@@ -3,7 +3,7 @@ using MeshNet.Protocol.Tests.Dns;
 
 namespace MeshNet.Protocol.Tests.Ingress;
 
-public sealed class SitesTests
+public sealed class HostSitesTests
 {
     private static readonly NodeId s_home = new(2);
     private static readonly NodeId s_other = new(3);
@@ -19,7 +19,7 @@ public sealed class SitesTests
     [InlineData("192.0.2.10", "172.31.0.5", false, false)]
     public void A_private_hosts_ports_stay_closed_at_other_sites(string home, string other, bool isLinked, bool closed)
     {
-        Sites sites = new(View(IPAddress.Parse(home), IPAddress.Parse(other), isLinked));
+        HostSites sites = new(View(IPAddress.Parse(home), IPAddress.Parse(other), isLinked));
 
         Assert.Equal(closed ? ["other"] : [], sites.ClosedFor(s_home).Select(host => host.Name));
     }
@@ -29,11 +29,11 @@ public sealed class SitesTests
     {
         IPAddress home = IPAddress.Parse("192.168.1.10");
         IPAddress other = IPAddress.Parse("192.168.1.11");
-        Sites apart = new(View(home, other, isLinked: false));
+        HostSites apart = new(View(home, other, isLinked: false));
         Assert.Single(apart.ClosedFor(s_home));
 
-        Assert.False(new Sites(View(home, other, isLinked: false)).DifferFrom(apart));
-        Assert.True(new Sites(View(home, other, isLinked: true)).DifferFrom(apart));
+        Assert.False(new HostSites(View(home, other, isLinked: false)).DifferFrom(apart));
+        Assert.True(new HostSites(View(home, other, isLinked: true)).DifferFrom(apart));
     }
 
     /// <summary>No other host can connect to either of the two.</summary>
