@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace MeshNet.Cli;
 
-/// <summary>Breaks a line between words. A 'quoted command' counts as one word, so that it can be copied.</summary>
+/// <summary>
+/// Breaks a line between words. A 'quoted command' counts as one word, so that it can be copied, and an escaped space
+/// or quote ends none.
+/// </summary>
 internal static partial class WordWrap
 {
     /// <summary>A last column that is narrower than this continues at the left margin.</summary>
@@ -32,6 +35,6 @@ internal static partial class WordWrap
         yield return line;
     }
 
-    [GeneratedRegex(" *(?:\\(?'[^']*')?[^ ]*")]
+    [GeneratedRegex(@" *(?:\(?'(?:\\.|[^'\\])*')?(?:\\.|[^ ])*")]
     private static partial Regex Words();
 }

@@ -20,13 +20,13 @@ public static class DockerProblems
         Help = "The daemon has not been able to create the network yet. Usually dockerd hangs or is overloaded.",
     };
 
-    public static readonly ProblemType<(string network, string driver, string word, string id)> NetworkNameTaken = new(
+    public static readonly ProblemType<(string network, string driver, string id)> NetworkNameTaken = new(
         "network-name-taken",
         Severity.Critical,
         "network {network} is missing in Docker on this host, because a network with driver {driver} has that name: "
-            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {word}'. Otherwise "
-            + "remove the local network with 'docker network rm {id}', or the mesh's with 'meshnet network rm {word}'",
-        Remedy.Inspect("meshnet import --from bridge {word}"))
+            + "to move a bridge's containers into the mesh, see 'meshnet import --from bridge {network}'. Otherwise "
+            + "remove the local network with 'docker network rm {id}', or the mesh's with 'meshnet network rm {network}'",
+        Remedy.Inspect("meshnet import --from bridge {network}"))
     {
         MessageHasAdvice = true,
         Help = "A local Docker network has the same name as a network of the mesh. Import the bridge, or "

@@ -122,7 +122,7 @@ public sealed class EdgesActor : Reconciler<EdgePlan>
             {
                 string reason = _sessions[edge.Key].LookupError
                     ?? ($"check that {edge.Address} runs the newest file, and that its UDP port {edge.Port} is open. "
-                        + $"If so, run 'systemctl restart wg-quick@{edge.Name}' there");
+                        + ShellCommand.Of($"If so, run 'systemctl restart wg-quick@{edge.Name}' there"));
                 yield return EdgeProblems.Unreachable.Raise(edge.Name, (edge.Name, reason));
             }
             else if (StateOf(edge) == EdgeState.Outdated)

@@ -45,7 +45,8 @@ internal static class FirewallRemedy
     /// <summary>A rule for one host goes first, because ufw takes the first that matches.</summary>
     private static string ByUfw(InboundTraffic traffic)
     {
-        string direction = traffic.IsOutbound ? " out" : traffic.Link is null ? "" : $" in on {traffic.Link}";
+        string link = traffic.Link is null ? "" : ShellCommand.Of($" in on {traffic.Link}");
+        string direction = traffic.IsOutbound ? " out" : link;
         string ends = traffic.IsOutbound ? $"to {traffic.Peer}" : $"from {traffic.Peer ?? "any"} to any";
         return traffic is { Peer: null, Link: null }
             ? $"ufw allow {traffic.Ports(':')}/{traffic.Protocol}"
@@ -69,9 +70,10 @@ internal static class FirewallRemedy
     private static IEnumerable<string> ByRules(TraceRules? rules, InboundTraffic traffic)
     {
         (string chain, string option, string field, string? others) = traffic.IsOutbound ? ("OUTPUT", "-d", "daddr", rules?.Output) : ("INPUT", "-s", "saddr", rules?.Input);
+        string link = ShellCommand.Word(traffic.Link ?? "");
         (bool Applies, string Iptables, string Nft)[] matches =
         [
-            (traffic.Link is not null, $" -i {traffic.Link}", $" iifname {traffic.Link}"),
+            (traffic.Link is not null, $" -i {link}", $" iifname {link}"),
             (traffic.Port is not null, $" -p {traffic.Protocol}", ""),
             (traffic.Peer is not null, $" {option} {traffic.Peer}", $" {(traffic.IsIPv6 ? "ip6" : "ip")} {field} {traffic.Peer}"),
             (traffic.Port is not null, $" --dport {traffic.Ports(':')}",

@@ -71,7 +71,9 @@ internal static class PingCheck
         if (filter is not null)
         {
             string table = filter.Overlay.OtherTable;
-            return (filter.Node, TraceProblems.ForeignTable.Raise(table, (loss, table, command: $"nsenter --net={filter.Overlay.Namespace} nft delete table {table}")));
+            string command =
+                ShellCommand.Of($"nsenter --net={filter.Overlay.Namespace} nft delete table {table.Split(' ')}");
+            return (filter.Node, TraceProblems.ForeignTable.Raise(table, (loss, table, command)));
         }
 
         string network = half.Network.Name;

@@ -165,7 +165,8 @@ internal sealed class MeshClients(IMeshAccess presence, int port) : IMeshClients
         }
 
         EdgeHost own = edge.Find(view.Self) ?? throw ControlException.Conflict(
-            $"the file of edge {edge.Name} lacks this host: run 'meshnet edge renew {edge.Name}' first",
+            $"the file of edge {edge.Name} lacks this host: "
+                    + ShellCommand.Of($"run 'meshnet edge renew {edge.Name}' first"),
             RefusalCode.WrongHost);
         DescribeAttribute use = new(EdgeMembers.ClientsAttribute(edge), "true");
         await presence.AskAsync<Acknowledged>(use, cancellation);

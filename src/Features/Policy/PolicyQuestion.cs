@@ -52,7 +52,7 @@ public static class PolicyQuestion
             rule is { } found ? $"{name} has the label {EngineNames.AllowLabel} with '{found}'"
                 : isOpen ? $"{name} allows all traffic"
                 : $"{Refusal(network, called, name)}{Unmatched(policy, called)}. To allow it, create {name} again with "
-                    + $"--label '{EngineNames.AllowLabel}={string.Join(", ", Allowing())}'");
+                    + $"--label {ShellCommand.Quoted($"{EngineNames.AllowLabel}={string.Join(", ", Allowing())}")}");
         if (!Destinations.Allow(caller, called, wanted.Protocol, wanted.First))
         {
             string limits = Destinations.ToText(caller.Record.Client!.Destinations);

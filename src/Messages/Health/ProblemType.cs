@@ -63,9 +63,9 @@ public sealed record ProblemType<TValues>(string Code, Severity Severity, string
             _ => [values],
         };
         Dictionary<string, string> named = Placeholders.Zip(given).ToDictionary(pair => pair.First, pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Second}"));
-        return new(this, Printable.Shorten(subject), Printable.Shorten(Template.Fill(Message, name => named[name])), Remedy.CommandWith(named))
+        return new(this, Printable.Shorten(subject), Printable.Shorten(Template.FillText(Message, named)), Remedy.CommandWith(named))
         {
-            Advice = Printable.Shorten(Template.Fill(Remedy.Advice, name => named[name])),
+            Advice = Printable.Shorten(Template.FillText(Remedy.Advice, named)),
             About = new(named.GetValueOrDefault("host"), named.GetValueOrDefault("network"), named.GetValueOrDefault("container")),
         };
     }

@@ -8,8 +8,6 @@ public sealed record Remedy(string Command, bool Inspects)
     /// <summary>For a notice that asks for nothing.</summary>
     public static readonly Remedy None = new("", Inspects: false);
 
-    private const string WholeCommand = "command";
-
     /// <summary>Longer than any valid name or path. Only the message can show a longer value, because it may be shortened.</summary>
     private const int WordLengthMax = 255;
 
@@ -24,16 +22,7 @@ public sealed record Remedy(string Command, bool Inspects)
 
     /// <returns>Empty if a value is too long to be pasted.</returns>
     internal string CommandWith(Dictionary<string, string> values) =>
-        Template.Placeholders(Command).All(name => name == WholeCommand || values[name].Length <= WordLengthMax)
-            ? Template.Fill(Command, name => name == WholeCommand ? values[name] : ShellCommand.Word(values[name]))
+        Template.Placeholders(Command).Except([Template.WholeCommand]).All(name => values[name].Length <= WordLengthMax)
+            ? Template.FillCommand(Command, values)
             : "";
-}
-
-/// <summary>A text with placeholders. Split at the braces, it has them at the odd positions.</summary>
-public static class Template
-{
-    public static IEnumerable<string> Placeholders(string template) => template.Split('{', '}').Where((_, index) => index % 2 == 1);
-
-    public static string Fill(string template, Func<string, string> valueOf) =>
-        string.Concat(template.Split('{', '}').Select((part, index) => index % 2 == 1 ? valueOf(part) : part));
 }

@@ -21,6 +21,12 @@ public readonly struct ShellCommand(int literalLength, int formattedCount)
         ? "\"\""
         : string.Concat(Printable.Of(value).Select(character => IsPlain(character) ? $"{character}" : $"\\{character}"));
 
+    /// <summary>
+    /// One word for an option that a message shows outside of quotes, as in <c>--label 'key=a, b'</c>. A value with an
+    /// apostrophe gets backslashes instead, which stay safe if a long message is cut.
+    /// </summary>
+    public static string Quoted(string value) => value.Contains('\'') ? Word(value) : $"'{Printable.Of(value)}'";
+
     /// <summary>Several words that are separated by spaces, such as a route.</summary>
     public static string Words(string text) => string.Join(' ', text.Split(' ').Select(Word));
 

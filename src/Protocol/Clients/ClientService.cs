@@ -155,7 +155,8 @@ public sealed class ClientService(MeshContext context, EndpointService endpoints
 
     private Refused? NameRefusal(string name, NetworkView[] networks) =>
         context.Table.Networks.SelectMany(network => context.Table.Endpoints(network.Id).Named(name)).FirstOrDefault(other => other.IsClient) is { } client
-            ? new($"client {client.Name} already exists, on host {context.Table.NameOf(client.Owner)}: choose another name, or run 'meshnet client rm {client.Name}'",
+            ? new($"client {client.Name} already exists, on host {context.Table.NameOf(client.Owner)}: "
+                    + ShellCommand.Of($"choose another name, or run 'meshnet client rm {client.Name}'"),
                 RefusalCode.NameTaken)
         : networks.Select(network => EndpointNames.Refusal(context, network.Id, default, name, EndpointKind.Client)).OfType<string>().FirstOrDefault() is { } taken
             ? new($"{taken}: choose another name", RefusalCode.NameTaken)

@@ -43,7 +43,7 @@ public sealed record EgressContainer(
     /// <summary>Says why a name that is not on the list does not resolve.</summary>
     public string ExplainRefusedLookup(string name, PortRange port) =>
         $"it may not look the name up, because {Source} is '{List}'. To allow it, create the container again with "
-        + $"--label '{LabelWith(new EgressRule(Subnet: null, IsInternet: true, port) { Name = name })}'";
+        + OptionWith(new EgressRule(Subnet: null, IsInternet: true, port) { Name = name });
 
     public string LabelWith(params IEnumerable<EgressRule> added) =>
         $"{EgressList.Label}={new EgressList([.. List.Rules, .. added])}";
@@ -77,7 +77,7 @@ public sealed record EgressContainer(
             null when named is not null =>
                 (true, $"{Source} has '{named}', but {address} stays closed until {Name} looks the name up"),
             null => (false, $"{Source} is '{List}'. To allow it, create the container again with "
-                + $"--label '{LabelWith(Missing())}'"),
+                + OptionWith(Missing())),
             { IsRefused: true } when address.GetAddressBytes().Length > sizeof(uint) =>
                 (false, $"{entry}, but exit hosts carry only IPv4"),
             { Exit: { } exit } when address.Equals(exit.Unserved) =>
@@ -97,4 +97,6 @@ public sealed record EgressContainer(
             ? new(Subnet: null, IsInternet: true, port) { Name = name }
             : new(EgressRule.Only(address), IsInternet: false, port);
     }
+
+    private string OptionWith(EgressRule added) => $"--label {ShellCommand.Quoted(LabelWith(added))}";
 }

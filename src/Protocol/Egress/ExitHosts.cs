@@ -128,7 +128,8 @@ public sealed class ExitHosts(MeshView view, ImmutableSortedSet<NodeId> dead)
 
         if (Transit?.Edges.FirstOrDefault(one => one.Address.Equals(edge.PeerAddress)) is not { } peer)
         {
-            return new([], Obstacle: $"the edge's file lacks this host, so run 'meshnet edge renew {edge.Name}'");
+            string renew = ShellCommand.Of($"meshnet edge renew {edge.Name}");
+            return new([], Obstacle: $"the edge's file lacks this host, so run '{renew}'");
         }
 
         ExitHost exit = new(edge.Name, peer, EdgeMembers.IsSilent(edge, view))

@@ -106,7 +106,7 @@ public static class Destinations
         string warning = absent.Length == 0
             ? ""
             : $" Warning: no container in {place} is named {Printable.List(absent)}, so that allows nothing "
-                + $"until one is. If it is a mistake, run 'meshnet client rm {client.Name}'.";
+                + ShellCommand.Of($"until one is. If it is a mistake, run 'meshnet client rm {client.Name}'.");
         return $"{client.Name} is limited to {ToText(rules)} in {place}.{warning}";
     }
 }

@@ -24,6 +24,12 @@ public sealed class ShellCommandTests
         Assert.Equal(names, (await process.StandardOutput.ReadToEndAsync()).Split('\n')[..^1]);
     }
 
+    [Theory]
+    [InlineData("meshnet.allow=from:a, from:$b", "'meshnet.allow=from:a, from:$b'")]
+    [InlineData("meshnet.allow=from:x'$(a)' tcp/80", @"meshnet.allow=from:x\'\$\(a\)\'\ tcp/80")]
+    public void A_label_is_in_quotes_unless_it_has_one(string label, string word) =>
+        Assert.Equal(word, ShellCommand.Quoted(label));
+
     [Fact]
     public void Ordinary_names_stay_as_they_are() =>
         Assert.Equal("docker network connect shop_db-1.x 10.0.0.0/24", ShellCommand.Of($"docker network connect {"shop_db-1.x"} {"10.0.0.0/24"}"));

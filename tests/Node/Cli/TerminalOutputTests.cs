@@ -339,6 +339,11 @@ public sealed class TerminalOutputTests : IDisposable
         WordWrap.Lines("problem:    the host's packets are lost on their way: run 'meshnet doctor --all'.", 40));
 
     [Fact]
+    public void A_line_does_not_wrap_within_an_escaped_word() => Assert.Equal(
+        ["use --label", @"  a=it\'s\ one\ word", "  or", @"  'docker start it\'s me'"],
+        WordWrap.Lines(@"use --label a=it\'s\ one\ word or 'docker start it\'s me'", 20));
+
+    [Fact]
     public async Task Init_tells_a_person_the_next_steps_and_gives_a_script_only_the_join_command()
     {
         _answers["/meshnet/init"] = """{"Message":"meshnet join\n# a note"}""";

@@ -7,7 +7,7 @@ namespace MeshNet.Node.Tests.Health;
 
 public sealed class ProblemRegistryTests
 {
-    private static IEnumerable<FieldInfo> Declarations =>
+    internal static IEnumerable<FieldInfo> Declarations =>
         from layer in Product.Assemblies
         from type in layer.GetTypes()
         from member in type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)

@@ -220,7 +220,8 @@ internal sealed class AttachRequestActor(
                 return;
             }
 
-            string repair = $"free the port, or 'docker rm -f {_container.Name}' and create it again with another";
+            string repair = ShellCommand.Of(
+                $"free the port, or 'docker rm -f {_container.Name}' and create it again with another");
             Action withoutPorts = () =>
             {
                 _problems.Add($"its ports are not published: {reason}: {repair}");

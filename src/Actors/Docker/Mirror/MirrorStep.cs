@@ -22,7 +22,7 @@ public abstract record MirrorStep
     internal Problem Failure(string reason, EngineNetwork? foreign) => this switch
     {
         Create when foreign is { } other => DockerProblems.NetworkNameTaken.Raise(
-            Name, (network: Name, driver: other.Driver, word: ShellCommand.Word(Name), id: ShortId(other))),
+            Name, (network: Name, driver: other.Driver, id: ShortId(other))),
         Create when reason.Contains(DockerProblems.NeedsIpv4, StringComparison.Ordinal) =>
             DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)).AsNotice(),
         Remove(var engine) => DockerProblems.NetworkNotRemoved.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
