@@ -26,6 +26,9 @@ internal static class NatRules
         chain forward {
             type filter hook forward priority filter; policy accept;
             ct state invalid,untracked oifname {{Ends}} drop
+            # While a container's link is missing, the main table leads to a neighbour's, which has another egress list.
+            oifname {{Ends}} ip saddr . oifname != @ip_links drop
+            oifname {{Ends}} ip6 saddr . oifname != @ip6_links drop
         }
         # This namespace's own packets, such as "fragmentation needed", take the link of the container concerned.
         chain output {
@@ -54,7 +57,7 @@ internal static class NatRules
             from one in ElementsOf(plan, translated.Lease, inside)
             select ($"{TransitAddresses.For(inside.Gateway).Keyword}_{one.Set}", one.Element);
         ILookup<string, string> bySet = all.ToLookup(one => one.Set, one => one.Element);
-        string[] sets = ["inward", "outward", "to_host", "from_host", "tables"];
+        string[] sets = ["inward", "outward", "to_host", "from_host", "tables", "links"];
         return sets.SelectMany(set => new[] { $"ip_{set}", $"ip6_{set}" })
             .ToDictionary(set => set, set => NftablesTable.Elements(bySet[set]));
     }
@@ -71,6 +74,7 @@ internal static class NatRules
             ("from_host", $"{host} . {own} : {inside.Gateway}"),
             ("tables", $"{own} : {lease.Address}"),
             ("tables", $"{outside} : {lease.Address}"),
+            ("links", $"{own} . {GatewayLinks.NatEndOf(lease.Endpoint)}"),
         ];
     }
 
@@ -80,6 +84,7 @@ internal static class NatRules
         map {{ip}}_to_host { type {{address}} . {{address}} : {{address}}; }
         map {{ip}}_from_host { type {{address}} . {{address}} : {{address}}; }
         map {{ip}}_tables { type {{address}} : mark; }
+        set {{ip}}_links { type {{address}} . ifname; }
         chain {{ip}}_destinations {
             iifname {{Ends}} dnat {{ip}} to {{ip}} daddr map @{{ip}}_inward
             iifname != {{Ends}} dnat {{ip}} to {{ip}} saddr . {{ip}} daddr map @{{ip}}_to_host

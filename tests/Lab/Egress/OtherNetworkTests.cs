@@ -124,6 +124,25 @@ public sealed class OtherNetworkTests(OtherNetworkTests.Lan lan) : NatTest(lan),
     }
 
     [LongFact]
+    public async Task A_container_without_its_link_does_not_send_through_a_neighbours()
+    {
+        await Watch();
+        await Run(1, $"""
+            {Create} -o single-interface=true --ipv6 pair
+            docker run -d --name closed --network pair -l meshnet.egress=none {Serve}
+            """);
+        string link = await Run(1, "ls /sys/class/net/mn_gwbridge/brif");
+        await Run(1, $"docker run -d --name free --network pair {Serve}; docker exec free {Get} {Outside}");
+
+        await KillDaemon(1);
+        await Run(1, $"ip link delete {link}");
+        await Run(1, $"for to in {Router} {Outside6}; do docker exec closed {Ping} -c 1 $to || :; done");
+
+        await Run(1, $"docker exec free {Get} {Outside}");
+        await NothingEscaped();
+    }
+
+    [LongFact]
     public async Task A_flush_of_one_family_opens_nothing_without_a_daemon()
     {
         await Watch();
