@@ -7,6 +7,15 @@ namespace MeshNet.Dns;
 /// <summary>Serves one sandbox's UDP queries. Forwarded queries do not block the others.</summary>
 internal sealed class DatagramService(Socket socket, SandboxResolver resolver, NameCounters counters, CancellationToken stopping) : IDatagramAnswerer, IDisposable
 {
+    /// <limit of="Connections" beyond="dropped">UDP queries of one container that await their reply</limit>
+    private const int PendingMax = 4096;
+
+    private const int StartsPerTurn = 8;
+
+    /// <summary>Starts forwarded queries one by one, so a flood takes one place in the thread pool's queue.</summary>
+    private readonly TaskScheduler _starts =
+        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 1, StartsPerTurn).ExclusiveScheduler;
+
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _drained = new();
     private IDisposable? _service;
@@ -57,11 +66,21 @@ internal sealed class DatagramService(Socket socket, SandboxResolver resolver, N
     /// <summary>A separate method, so that the closure is not allocated for every datagram.</summary>
     private void Forward(byte[] message, ReadOnlySpan<byte> sender, bool isDiagnosis)
     {
+        if (Volatile.Read(ref _pending) > PendingMax)
+        {
+            counters.Failed();
+            return;
+        }
+
         SocketAddress client = new(AddressFamily.InterNetwork, sender.Length);
         sender.CopyTo(client.Buffer.Span);
         Interlocked.Increment(ref _pending);
-        Task.Run(() => ForwardAsync(message, client, isDiagnosis), CancellationToken.None)
-            .Observe("a forwarded DNS query");
+        Task<Task> started = Task.Factory.StartNew(
+            () => ForwardAsync(message, client, isDiagnosis),
+            CancellationToken.None,
+            TaskCreationOptions.HideScheduler | TaskCreationOptions.DenyChildAttach,
+            _starts);
+        started.Unwrap().Observe("a forwarded DNS query");
     }
 
     private async Task ForwardAsync(byte[] message, SocketAddress client, bool isDiagnosis)

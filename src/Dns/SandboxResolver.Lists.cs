@@ -117,9 +117,7 @@ internal sealed partial class SandboxResolver
             || _table.Find(new(asked, DnsType.A, DnsClass.Internet)).Kind != NameAnswerKind.Unknown);
 
     private async Task<bool> AskObserverAsync(string name, bool countsRefusal) =>
-        FindObserver() is { } observer
-        && await observer.AskAsync(name, countsRefusal)
-            .WaitAsync(settings.ForwardTimeout, stopping);
+        FindObserver() is { } observer && await _observed.AskAsync(observer, name, countsRefusal);
 
     /// <summary>Docker's resolver would forward other types. The guard cannot read TCP, so UDP is used.</summary>
     private async Task<byte[]?> AskForNeighbourAsync(byte[] message, DnsQuestion question)

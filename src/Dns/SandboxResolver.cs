@@ -22,6 +22,7 @@ internal sealed partial class SandboxResolver(
 
     private readonly RateLimiter _forwards = Limiter.Of(settings.ForwardsPerSandboxMax);
     private readonly RateLimiter _waits = Limiter.Of(settings.ForwardsPerSandboxMax);
+    private readonly ObservedLookups _observed = new(settings, stopping);
     private volatile NameTable _table = table;
     private volatile TaskCompletionSource _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -212,8 +213,7 @@ internal sealed partial class SandboxResolver(
             {
                 if (!isDiagnosis && FindObserver() is { } observer && DnsLookup.Read(reply) is { } lookup)
                 {
-                    await observer.ReportAsync(lookup, opens)
-                        .WaitAsync(settings.ForwardTimeout, stopping);
+                    await _observed.ReportAsync(observer, lookup, opens);
                 }
 
                 counters.Forwarded(since);

@@ -16,12 +16,13 @@ public sealed class LookupObserver(EndpointId endpoint, EventStream events)
         return isAlias.Task;
     }
 
-    /// <param name="opens">The name is listed, and the container could not have forged the answer.</param>
+    /// <summary>Completes once the lookup is recorded, and its addresses are open if they should be.</summary>
+    /// <inheritdoc cref="NameResolved"/>
     public Task ReportAsync(DnsLookup lookup, bool opens)
     {
-        TaskCompletionSource? opened = opens ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
-        events.Publish(new NameResolved(endpoint, lookup, opened));
-        return opened?.Task ?? Task.CompletedTask;
+        TaskCompletionSource handled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        events.Publish(new NameResolved(endpoint, lookup, opens, handled));
+        return handled.Task;
     }
 
     /// <summary>The observers for <see cref="INameServers.WatchLookups"/>.</summary>
@@ -45,6 +46,6 @@ public abstract record LookupEvent(EndpointId Endpoint);
 public sealed record NameAsked(EndpointId Endpoint, string Name, bool CountsRefusal, TaskCompletionSource<bool> IsAlias)
     : LookupEvent(Endpoint);
 
-/// <param name="Opened">The reply waits for it, so the first connection passes. Null if it opens nothing.</param>
-public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, TaskCompletionSource? Opened)
+/// <param name="Opens">The name is listed, and the container could not have forged the answer.</param>
+public sealed record NameResolved(EndpointId Endpoint, DnsLookup Lookup, bool Opens, TaskCompletionSource Handled)
     : LookupEvent(Endpoint);

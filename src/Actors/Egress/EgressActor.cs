@@ -396,7 +396,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             _recorder.Note(container, resolved.Lookup);
         }
 
-        if (resolved.Opened is { } opened)
+        if (resolved.Opens)
         {
             KernelResult result = new();
             foreach (int link in links)
@@ -405,8 +405,9 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             }
 
             Record(result);
-            opened.TrySetResult();
         }
+
+        resolved.Handled.TrySetResult();
     }
 
     private void PublishCounts()
