@@ -50,7 +50,8 @@ public sealed record HostResources(
     MeshNetSettings Settings, IDurableStore Store, EngineAdapter Engine, OverlayHost Overlays, GatewayHost Gateway, NameServers NameServers, DisposeStack Opened,
     Action<Problem> Warn)
 {
-    public ContainerProcesses Processes { get; } = ContainerProcesses.OfThisHost(Settings.Driver.StartTimeout);
+    public ContainerProcesses Processes { get; } =
+        ContainerProcesses.OfThisHost(Settings.Driver.StartTimeout, Engine.Directories);
 
     public HostPorts Ports { get; } = Opened.Add(new HostPorts(Gateway)
     {

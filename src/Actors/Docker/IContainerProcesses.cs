@@ -39,8 +39,8 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The engine's files cannot be read.</exception>
     ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath);
 
-    /// <summary>The ids of all containers, running or not.</summary>
-    /// <exception cref="IOException">The engine's directory cannot be read.</exception>
+    /// <summary>The ids of all containers, running or not, at a time when the engine is known to have one.</summary>
+    /// <exception cref="IOException">The directory cannot be read, or is empty and thus not the engine's.</exception>
     ImmutableArray<string> ListConfigs(string engineRoot);
 
     /// <summary>Adds the container's own name to its hosts file, unless it is there.</summary>

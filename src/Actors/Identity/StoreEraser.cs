@@ -14,14 +14,14 @@ public static class StoreEraser
         Buckets.Pool, Buckets.Mirror, Buckets.Address, Buckets.Endpoint, Buckets.Ballot, Buckets.Quarantine,
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
         Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
-        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf, Buckets.RemovedCopies,
+        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf, Buckets.RemovedCopies, Buckets.EngineDirectories,
     ];
 
     /// <summary>What describes the machine and its containers, and so outlasts an id.</summary>
     private static readonly string[] s_ofMachine =
     [
         NodeIdentityStore.Bucket, "node", Buckets.BootLabels, Buckets.Connections, Buckets.ContainerNetworks,
-        Buckets.ImageLabels, Buckets.FailedStarts,
+        Buckets.ImageLabels, Buckets.FailedStarts, Buckets.EngineDirectories,
     ];
 
     /// <summary>

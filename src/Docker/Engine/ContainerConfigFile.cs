@@ -20,7 +20,7 @@ internal static partial class ContainerConfigFile
         try
         {
             DirectoryInfo containers = new($"{engineRoot}/containers");
-            return containers.Exists ? [.. containers.EnumerateDirectories().Select(one => one.Name)] : [];
+            return [.. containers.EnumerateDirectories().Select(one => one.Name)];
         }
         catch (UnauthorizedAccessException denied)
         {

@@ -8,15 +8,15 @@ namespace MeshNet.Docker.Engine;
 /// <summary>Detects starting containers through containerd's directories, and has the kernel pause their processes.</summary>
 /// <param name="processes">Finds their processes.</param>
 /// <param name="timeout">The longest time for which a process is paused; zero disables pausing.</param>
-/// <param name="containerdStates">containerd's usual state directories, which are watched even before it runs.</param>
-public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, IReadOnlyList<string> containerdStates) : IContainerProcesses
+public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, EngineDirectories directories)
+    : IContainerProcesses
 {
     /// <summary>An instance for the local engine.</summary>
-    public static ContainerProcesses OfThisHost(TimeSpan timeout) =>
-        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, BundleWatch.States);
+    public static ContainerProcesses OfThisHost(TimeSpan timeout, EngineDirectories directories) =>
+        new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, directories);
 
     public IDisposable WatchStarts(Action<string> starting, Action<string> unwatched) =>
-        BundleWatch.Open(ContainerdStates.Find(containerdStates), starting, unwatched);
+        BundleWatch.Open(ContainerdStates.Find(directories.States), starting, unwatched);
 
     public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) =>
         StopNoteWatch.Open(engineRoot, signalled, unwatched);
@@ -42,7 +42,7 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath)
     {
-        string root = DockerdConfiguration.FindRoot();
+        string root = directories.Root;
         NetworkStoreFile store = NetworkStoreFile.Read(root);
         if (store.FindContainerId(sandboxPath) is not { } id || ReadConfig(root, id) is not { Running: false } stored)
         {
@@ -53,7 +53,8 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
         return found.Length == stored.Networks.Length ? found : [];
     }
 
-    public ImmutableArray<string> ListConfigs(string engineRoot) => ContainerConfigFile.ListIds(engineRoot);
+    public ImmutableArray<string> ListConfigs(string engineRoot) =>
+        ContainerConfigFile.ListIds(engineRoot) is [_, ..] ids ? ids : throw new IOException("it has none");
 
     public void AddHost(string engineRoot, string containerId, HostsEntry entry)
     {

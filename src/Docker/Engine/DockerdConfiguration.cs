@@ -32,9 +32,6 @@ public sealed class DockerdConfiguration(string[] arguments, string configuratio
     /// <returns>Null if no dockerd runs under that pid file.</returns>
     public static DockerdConfiguration? Find() => ArgumentsOf(PidFile).Length > 1 ? Read(PidFile, ConfigFile) : null;
 
-    /// <summary>The engine's data root, which is needed before its API answers.</summary>
-    public static string FindRoot() => Find()?.List("data-root").FirstOrDefault()?.Trim('"') ?? "/var/lib/docker";
-
     /// <param name="configFile">Read unless the command line names another.</param>
     public static DockerdConfiguration Read(string pidFile, string configFile)
     {

@@ -18,6 +18,9 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     /// <summary>The API of Docker 28.</summary>
     private static readonly Version s_leavesOutIpv4 = new(1, 48);
 
+    /// <summary>Learns from each description. Only the daemon's are stored.</summary>
+    public EngineDirectories Directories { get; init; } = EngineDirectories.OfThisHost(store: null, warn: _ => { });
+
     public Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken) => Do(async () =>
     {
         // Without an explicit start time, events between the response header and the subscription would be lost.
@@ -31,8 +34,14 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task<EngineDescription> DescribeAsync(CancellationToken cancellationToken) => Call(async () =>
     {
         SystemInfoResponse info = NotNull(await engine.System.GetSystemInfoAsync(cancellationToken));
+        EngineDescription description = EngineRecords.From(info);
+        if (description is { IsPodman: false, RootDirectory.Length: > 0 })
+        {
+            Directories.Learn(description.RootDirectory);
+        }
+
         DockerdConfiguration? dockerd = DockerdConfiguration.Find();
-        return EngineRecords.From(info) with
+        return description with
         {
             DefaultBinding = dockerd?.DefaultBinding,
             StartedAt = dockerd is null ? "" : $"{File.GetLastWriteTimeUtc(DockerdConfiguration.PidFile):O}",
@@ -51,7 +60,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
 
     public Task<EngineContainer?> FindStartingAsync(string id, CancellationToken cancellationToken) => Call(async () =>
     {
-        string path = ContainerConfigFile.PathOf(DockerdConfiguration.FindRoot(), id);
+        string path = ContainerConfigFile.PathOf(Directories.Root, id);
         return ContainerConfigFile.Read(path, json => ContainerConfigFile.RowOf(id, json))
             is ({ NetworkMode: EngineNames.NoneMode } row, var image)
             ? row with { Labels = await LabelsOfAsync(id, image, row.Labels, cancellationToken) }

@@ -9,7 +9,7 @@ namespace MeshNet.Features.Docker;
 public static class DockerFeature
 {
     public static readonly Feature Containers = new(host => LocalContainersActor.Feature(
-        new SandboxReader(host.Gateway),
+        new SandboxReader(host.Gateway, host.Engine.Directories),
         new SandboxFiles(Path.Combine(host.Settings.RunDirectory, "names")),
         host.Processes));
 

@@ -12,7 +12,7 @@ using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Docker;
 
-internal sealed class SandboxReader(GatewayHost host) : ISandboxReader
+internal sealed class SandboxReader(GatewayHost host, EngineDirectories directories) : ISandboxReader
 {
     public SandboxLinks? FindLinks(string sandboxPath, ImmutableArray<EndpointId> endpoints)
     {
@@ -22,7 +22,7 @@ internal sealed class SandboxReader(GatewayHost host) : ISandboxReader
         return own is null ? links : links! with { Path = sandboxPath };
     }
 
-    public string FindEngineRoot() => DockerdConfiguration.FindRoot();
+    public string FindEngineRoot() => directories.Root;
 
     public IEnumerable<int> ListLinks() => EgressLinks.List(host.Netlink);
 

@@ -34,7 +34,7 @@ public sealed class AbsentPlugin : IAsyncDisposable
         ActorSystem system = ActorSystems.Create("reset", log);
         try
         {
-            ContainerProcesses processes = ContainerProcesses.OfThisHost(TimeSpan.Zero);
+            ContainerProcesses processes = ContainerProcesses.OfThisHost(TimeSpan.Zero, engine.Directories);
             IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, new PluginOptions()), "plugin");
             plugin.Tell(MeshAbsent.Instance);
             PluginServer server = await PluginServer.StartAsync(

@@ -60,8 +60,11 @@ public static class DaemonHost
             using DockerClient docker = EngineClient.Open(settings.DockerSocket, activation: new(settings.DockerSocket));
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
-            ImageLabels images = new(store, failure => system.Log.Warning("{0}", failure));
-            EngineAdapter engine = new(docker, TimeProvider.System, images);
+            Action<string> warn = failure => system.Log.Warning("{0}", failure);
+            EngineAdapter engine = new(docker, TimeProvider.System, new ImageLabels(store, warn))
+            {
+                Directories = EngineDirectories.OfThisHost(store, warn),
+            };
             if (Platform.Problem is { } unsupported)
             {
                 system.Log.Error("{0}", unsupported.Message);
@@ -119,7 +122,7 @@ public static class DaemonHost
         Signals signals,
         CancellationToken stop)
     {
-        ContainerProcesses processes = ContainerProcesses.OfThisHost(settings.Driver.StartTimeout);
+        ContainerProcesses processes = ContainerProcesses.OfThisHost(settings.Driver.StartTimeout, engine.Directories);
         IActorRef plugin = system.ActorOf(PluginActor.Props(engine, processes, PluginBehaviour(settings.GatewayBridge)), "plugin");
         ILoggingAdapter log = system.Log;
         using BackgroundFailures failures = new(log);

@@ -63,6 +63,9 @@ public static class Buckets
     /// <summary>A container's id → the labels that must apply before Docker answers after a boot.</summary>
     public const string BootLabels = "boot-labels";
 
+    /// <summary>One row: where Docker kept its files when it last answered.</summary>
+    public const string EngineDirectories = "engine-directories";
+
     /// <summary>An image's id → its labels, while a container uses it.</summary>
     public const string ImageLabels = "image-labels";
 

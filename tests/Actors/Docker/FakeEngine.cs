@@ -185,7 +185,10 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
 
-    public ImmutableArray<string> ListConfigs(string engineRoot) => [.. Configs.Keys];
+    public bool HasConfigDirectory { get; set; } = true;
+
+    public ImmutableArray<string> ListConfigs(string engineRoot) =>
+        HasConfigDirectory ? [.. Configs.Keys] : throw new DirectoryNotFoundException();
 
     public StoredContainer? ReadConfig(string engineRoot, string containerId) => Configs.GetValueOrDefault(containerId);
 

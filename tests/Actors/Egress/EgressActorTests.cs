@@ -1,3 +1,5 @@
+using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.MeshNode;
@@ -51,6 +53,38 @@ public sealed class EgressActorTests : EngineTestKit
 
         Assert.Equal(isClosed, _kernel.Filtered.Count > 0);
         Assert.Equal(isClosed, Questions<RestrictEndpoint>().Last().Allow is not null);
+    }
+
+    [Fact]
+    public void A_joining_container_is_closed_if_Dockers_directory_is_not_found()
+    {
+        Engine.HasConfigDirectory = false;
+        IActorRef containers = StartDaemon(containerId: "");
+
+        Do(() => containers.Tell(FakeSandboxes.Joining(View, new(s_endpoint, s_demo, "/netns/1", true)), TestActor));
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Single(_kernel.Filtered);
+        Assert.Equal(0, Assert.Single(Questions<RestrictEndpoint>()).Allow?.Length);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_container_without_a_file_is_closed_until_Docker_lists_it_or_does_not(bool isListed)
+    {
+        string id = Mesh.EngineId('a');
+        Engine.Processes[id] = 41;
+        IActorRef containers = StartDaemon(containerId: null);
+
+        Do(() => containers.Tell(new RuntimeStarting(id)));
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.Single(_kernel.Filtered);
+
+        Do(() => containers.Tell(ContainerTable.Empty.Listed(isListed ? [Mesh.Container('a', "web")] : [], default)));
+        Do(() => containers.Tell(RunningContainers.None));
+        Advance(TimeSpan.FromSeconds(10));
+        Assert.Empty(_kernel.Filtered);
     }
 
     [Fact]
@@ -130,9 +164,11 @@ public sealed class EgressActorTests : EngineTestKit
         Assert.Equal(("web", name), (record.Owner.Name, string.Concat(record.Names)));
     }
 
-    private IActorRef StartDaemon(string containerId)
+    /// <param name="containerId">That of the host's one endpoint; null for no endpoint.</param>
+    private IActorRef StartDaemon(string? containerId)
     {
-        View = Mesh.Empty.With(Mesh.Network(s_demo, "demo")).WithEndpoint(s_demo, s_endpoint, containerId, "web");
+        View = Mesh.Empty.With(Mesh.Network(s_demo, "demo"));
+        View = containerId is null ? View : View.WithEndpoint(s_demo, s_endpoint, containerId, "web");
         MeshNodeParts parts = new(Actors.Mesh, ActorRefs.Nobody, ActorRefs.Nobody, RepairCounters.Of(Sys));
         IActorRef containers = Sys.ActorOf(_host.Publisher(Engine, Actors.Mesh));
         Sys.ActorOf(PropsFactory.Create(() => new EgressActor(_kernel, new(EgressList.None, IsDryRun: false), parts)));

@@ -52,25 +52,32 @@ internal sealed class ListedContainers(
                select network.Record,
         ];
         bool hasList = HasLabel(id) || ours.Any(network => NetworkPolicy.EgressListOf(network) is not null);
+
+        // Its labels are stored if one of its networks has a list.
+        bool areNetworksUnknown = config is null && row is null;
+        bool mayJoinList = areNetworksUnknown && !hasList && labelsOf(id) is not null;
         bool mayHaveOthers = config is null || ours.Length < networks.Length;
-        bool hasOwnStack = networks is not ([] or [EngineNames.NoneMode] or [HostNetwork]);
-        if (!hasOwnStack || !hasList || !mayHaveOthers)
+        bool hasOwnStack = areNetworksUnknown || networks is not ([] or [EngineNames.NoneMode] or [HostNetwork]);
+        if (!hasOwnStack || !(hasList || mayJoinList) || !mayHaveOthers)
         {
             return false;
         }
 
-        _byId[id] = new(row?.Name ?? config!.Name) { PassesLeft = PassesPerStart, JoinsMesh = ours.Length > 0 };
+        string name = row?.Name ?? config?.Name ?? EndpointRecord.ShortId(id);
+        _byId[id] = new(name)
+        {
+            PassesLeft = PassesPerStart,
+            JoinsMesh = ours.Length > 0 || mayJoinList,
+            IsGuess = areNetworksUnknown,
+        };
         return true;
     }
 
     /// <summary>Notes a container that runs already.</summary>
     /// <returns>Whether its process must be found.</returns>
-    public bool Adopt(EngineContainer row)
-    {
-        bool hasOwnStack = row.NetworkMode is not (EngineNames.NoneMode or HostNetwork)
-            && !row.NetworkMode.StartsWith("container:", StringComparison.Ordinal);
-        return hasOwnStack && HasLabel(row.Id) && _byId.TryAdd(row.Id, new(row.Name));
-    }
+    public bool Adopt(EngineContainer row) =>
+        row.NetworkMode != EngineNames.NoneMode && !SharesStack(row) && HasLabel(row.Id)
+        && _byId.TryAdd(row.Id, new(row.Name));
 
     public void OnFound(string id, int process) => _byId.GetValueOrDefault(id)?.ProcessId = process;
 
@@ -106,10 +113,13 @@ internal sealed class ListedContainers(
             }
 
             run.Follow(table.ById.GetValueOrDefault(id), pass);
+            run.IsForeign |= files.IsEngineConnected && files.IsUnread(id) && !table.MayHave(id) && !run.IsSettling;
             hasChanged |= run != before;
         }
 
-        return Forget(IsOver) || hasChanged;
+        return Forget((id, run) => IsOver(id, run) || (run.IsGuess && SharesStackNow(id))) || hasChanged;
+
+        bool SharesStackNow(string id) => table.ById.GetValueOrDefault(id) is { } row && SharesStack(row);
 
         // A running container whose process was not found stays, so that a problem names it.
         bool IsOver(string id, Run run) => run.ProcessId == 0
@@ -136,6 +146,9 @@ internal sealed class ListedContainers(
             ? new(unattached.Endpoints[0], Network: default, run.Path, EngineResolver: true) { IsPending = true }
             : null;
 
+    private static bool SharesStack(EngineContainer row) =>
+        row.NetworkMode == HostNetwork || row.NetworkMode.StartsWith("container:", StringComparison.Ordinal);
+
     private LocalContainer WithStart(LocalContainer container)
     {
         if (_byId.GetValueOrDefault(container.Id) is not { IsSettling: true } run)
@@ -151,6 +164,7 @@ internal sealed class ListedContainers(
     private LocalContainer Describe(string id, Run run)
     {
         AccessLabels? labels = labelsOf(id) is { } known ? AccessLabels.Of(known) with { IsWatched = false } : null;
+        labels ??= run.IsForeign ? new(Egress: null, IsWatched: false, Project: "") : null;
 
         // A starting container may be about to join a network with a list.
         bool isUnknown = (run.IsSettling && run.JoinsMesh) || (labels is null && files.HasList(id));
@@ -204,6 +218,12 @@ internal sealed class ListedContainers(
 
         /// <summary>One of the networks with which it starts is the mesh's.</summary>
         public bool JoinsMesh { get; init; }
+
+        /// <summary>Nothing told its networks when it started, so it may lack a network stack of its own.</summary>
+        public bool IsGuess { get; init; }
+
+        /// <summary>It was closed for lack of a file, and has turned out to belong to another engine.</summary>
+        public bool IsForeign { get; set; }
 
         public bool IsOnlyOnDefaultBridge { get; private set; }
 

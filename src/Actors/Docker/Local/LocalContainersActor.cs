@@ -70,6 +70,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Receive<RunningContainers>(running =>
         {
             _running = running;
+            _files.IsEngineConnected = !running.IsStale;
             _saved.Follow(running);
         });
         Receive<EngineEvent>(OnEngineEvent);
