@@ -88,6 +88,27 @@ internal static partial class ContainerConfigFile
         return (row, whole.Image ?? "");
     }
 
+    /// <summary>The variant of its image that a container runs, if that is another platform's.</summary>
+    public static ImageVariant? ReadVariant(string path)
+    {
+        try
+        {
+            Container? stored = Read(path, json => JsonSerializer.Deserialize(json, ConfigJson.Default.Container));
+            Platform? platform = stored?.ImageManifest?.Platform ?? stored?.ImagePlatform;
+            return ImageVariant.Of(
+                stored?.Image ?? "",
+                stored?.ImageManifest?.Digest,
+                platform?.Os,
+                platform?.Architecture,
+                platform?.Variant);
+        }
+        catch (JsonException)
+        {
+            // A Docker with an unknown format is newer than 28, so its API names the manifest if there is one.
+            return null;
+        }
+    }
+
     public static EndpointSettings ToSettings(ConfiguredNetwork network) => new()
     {
         Aliases = [.. network.ValuesOf("--alias")],
@@ -127,9 +148,20 @@ internal static partial class ContainerConfigFile
         [property: JsonRequired] Status State,
         string? Name,
         string? Image,
+        Manifest? ImageManifest,
+        Platform? ImagePlatform,
         Labelled? Config,
         Connected? NetworkSettings,
         bool HasBeenManuallyStopped);
+
+    private sealed record Manifest(
+        [property: JsonPropertyName("digest")] string? Digest,
+        [property: JsonPropertyName("platform")] Platform? Platform);
+
+    private sealed record Platform(
+        [property: JsonPropertyName("os")] string? Os,
+        [property: JsonPropertyName("architecture")] string? Architecture,
+        [property: JsonPropertyName("variant")] string? Variant);
 
     private sealed record Status(bool Running, bool Restarting, string? Error);
 

@@ -21,6 +21,9 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     /// <summary>Learns from each description. Only the daemon's are stored.</summary>
     public EngineDirectories Directories { get; init; } = EngineDirectories.OfThisHost(store: null, warn: _ => { });
 
+    /// <summary>Null for a command, which needs none of those calls.</summary>
+    public EngineExtras? Extras { get; init; }
+
     public Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken) => Do(async () =>
     {
         // Without an explicit start time, events between the response header and the subscription would be lost.
@@ -63,7 +66,7 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
         string path = ContainerConfigFile.PathOf(Directories.Root, id);
         return ContainerConfigFile.Read(path, json => ContainerConfigFile.RowOf(id, json))
             is ({ NetworkMode: EngineNames.NoneMode } row, var image)
-            ? row with { Labels = await LabelsOfAsync(id, image, row.Labels, cancellationToken) }
+            ? row with { Labels = await LabelsOfAsync(id, image, manifest: null, row.Labels, cancellationToken) }
             : await FindContainerAsync(id, cancellationToken);
     });
 
@@ -73,12 +76,13 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task<EngineContainerDetails?> InspectContainerAsync(string id, CancellationToken cancellationToken) =>
         Find(async () =>
         {
-            EngineContainerDetails details =
-                EngineRecords.From(
-                    NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken)));
+            ContainerInspectResponse whole =
+                NotNull(await engine.Containers.InspectContainerAsync(Segment(id), cancellationToken));
+            EngineContainerDetails details = EngineRecords.From(whole);
             return details with
             {
-                Labels = await LabelsOfAsync(details.Id, details.ImageId, details.Labels, cancellationToken),
+                Labels = await LabelsOfAsync(
+                    details.Id, details.ImageId, whole.ImageManifestDescriptor, details.Labels, cancellationToken),
             };
         });
 
@@ -197,7 +201,8 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
             EngineContainer container = EngineRecords.From(row);
             container = container with
             {
-                Labels = await LabelsOfAsync(container.Id, row.ImageID ?? "", container.Labels, cancellationToken),
+                Labels = await LabelsOfAsync(
+                    container.Id, row.ImageID ?? "", row.ImageManifestDescriptor, container.Labels, cancellationToken),
             };
             containers.Add(row.HostConfig is null && container.Labels.Keys.Any(LabelNames.IsForJoining)
                 ? container with { NetworkMode = await NetworkModeAsync(container.Id, cancellationToken) }
@@ -207,13 +212,37 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
         return containers.ToImmutable();
     });
 
-    private Task<ImmutableSortedDictionary<string, string>> LabelsOfAsync(
+    /// <param name="manifest">That of the container's image; null if the API has not told it.</param>
+    private async Task<ImmutableSortedDictionary<string, string>> LabelsOfAsync(
         string id,
         string image,
+        Descriptor? manifest,
         ImmutableSortedDictionary<string, string> labels,
-        CancellationToken cancellationToken) =>
-        images?.OfAsync(id, image, labels, () => ReadImageLabelsAsync(image, cancellationToken))
-        ?? Task.FromResult(labels);
+        CancellationToken cancellationToken)
+    {
+        if (images is null)
+        {
+            return labels;
+        }
+
+        if (images.Find(id) is { } known)
+        {
+            return known;
+        }
+
+        ImageVariant? variant = EffectiveLabels.NeedImage(labels) ? FindVariant(id, image, manifest) : null;
+        return await images.OfAsync(id, variant?.Digest ?? image, labels, async () => variant switch
+        {
+            null => await ReadImageLabelsAsync(image, cancellationToken),
+            _ => Extras is null ? null : await Extras.ReadLabelsAsync(image, variant, cancellationToken),
+        });
+    }
+
+    /// <summary>Before Docker 28, only the container's file has its manifest.</summary>
+    private ImageVariant? FindVariant(string id, string image, Descriptor? manifest) => manifest is null
+        ? ContainerConfigFile.ReadVariant(ContainerConfigFile.PathOf(Directories.Root, id))
+        : ImageVariant.Of(
+            image, manifest.Digest, manifest.Platform?.OS, manifest.Platform?.Architecture, manifest.Platform?.Variant);
 
     private async Task<ImmutableSortedDictionary<string, string>?> ReadImageLabelsAsync(
         string id, CancellationToken cancellationToken)

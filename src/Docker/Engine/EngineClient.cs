@@ -22,16 +22,27 @@ public static class EngineClient
         .WithAuthProvider(new Wrapping(socketPath, limits ?? new()))
         .WithTransportOptions(new NativeHttpTransportOptions
         {
-            ConfigureHandler = handler =>
-            {
-                handler.UseProxy = false;
-                handler.UseCookies = false;
-                handler.AllowAutoRedirect = false;
-                handler.MaxConnectionsPerServer = Connections;
-                handler.ConnectCallback = async (_, cancellationToken) => await ConnectAsync(socketPath, activation, cancellationToken);
-            },
+            ConfigureHandler = handler => Configure(handler, socketPath, activation),
         })
         .Build();
+
+    /// <inheritdoc cref="Open"/>
+    public static EngineExtras OpenExtras(string socketPath, SocketActivation? activation = null)
+    {
+        SocketsHttpHandler sockets = new();
+        Configure(sockets, socketPath, activation);
+        EngineTransport transport = new(socketPath, new()) { InnerHandler = sockets };
+        return new(new HttpClient(transport) { BaseAddress = new("http://docker") });
+    }
+
+    private static void Configure(SocketsHttpHandler handler, string socketPath, SocketActivation? activation)
+    {
+        handler.UseProxy = false;
+        handler.UseCookies = false;
+        handler.AllowAutoRedirect = false;
+        handler.MaxConnectionsPerServer = Connections;
+        handler.ConnectCallback = async (_, cancellation) => await ConnectAsync(socketPath, activation, cancellation);
+    }
 
     private static async Task<Stream> ConnectAsync(string path, SocketActivation? activation, CancellationToken cancellationToken)
     {

@@ -58,12 +58,14 @@ public static class DaemonHost
         {
             using SqliteStore store = new(settings.StateDirectory);
             using DockerClient docker = EngineClient.Open(settings.DockerSocket, activation: new(settings.DockerSocket));
+            using EngineExtras extras = EngineClient.OpenExtras(settings.DockerSocket, new(settings.DockerSocket));
             using DaemonLog lines = DaemonLog.OnStandardError(settings.LogLevel, settings.LogFormat);
             using ActorSystem system = ActorSystems.Create("meshnet", lines);
             Action<string> warn = failure => system.Log.Warning("{0}", failure);
             EngineAdapter engine = new(docker, TimeProvider.System, new ImageLabels(store, warn))
             {
                 Directories = EngineDirectories.OfThisHost(store, warn),
+                Extras = extras,
             };
             if (Platform.Problem is { } unsupported)
             {

@@ -66,7 +66,7 @@ public static class Buckets
     /// <summary>One row: where Docker kept its files when it last answered.</summary>
     public const string EngineDirectories = "engine-directories";
 
-    /// <summary>An image's id → its labels, while a container uses it.</summary>
+    /// <summary>An image's id, or a variant's digest → its labels, while a container uses it.</summary>
     public const string ImageLabels = "image-labels";
 
     /// <summary>A container's id → its networks with their settings, which Docker 29 can lose.</summary>

@@ -23,6 +23,16 @@ public sealed class ImageLabels(IDurableStore store, Action<string> warn)
     private ImmutableSortedSet<string> _listed = [];
     private string? _failure;
 
+    /// <returns>Null until <see cref="OfAsync"/> has given the container's labels.</returns>
+    public LabelMap? Find(string container)
+    {
+        lock (_lock)
+        {
+            return _containers.GetValueOrDefault(container).Labels;
+        }
+    }
+
+    /// <param name="image">Its id, or the digest of another platform's variant.</param>
     /// <param name="readImage">Null if the engine has no such image.</param>
     public async Task<LabelMap> OfAsync(
         string container, string image, LabelMap labels, Func<Task<LabelMap?>> readImage)
@@ -30,11 +40,6 @@ public sealed class ImageLabels(IDurableStore store, Action<string> warn)
         LabelMap? inherited;
         lock (_lock)
         {
-            if (_containers.TryGetValue(container, out (string Image, LabelMap Labels) known))
-            {
-                return known.Labels;
-            }
-
             inherited = EffectiveLabels.NeedImage(labels) ? _images.ById.GetValueOrDefault(image) : labels.Clear();
         }
 
