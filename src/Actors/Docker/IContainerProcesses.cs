@@ -22,10 +22,13 @@ public interface IContainerProcesses
     /// <exception cref="IOException">Signals cannot be watched.</exception>
     IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched);
 
-    /// <summary>Fixes the container's hosts file if the engine wrote its address in a form that some programs cannot parse.</summary>
-    /// <param name="engineRoot">The engine's data root.</param>
-    /// <exception cref="IOException">The container's file cannot be written.</exception>
-    void CorrectHosts(string engineRoot, string containerId);
+    /// <summary>
+    /// Corrects a joining container's hosts file once the engine has added an address, in a form that some programs
+    /// cannot parse.
+    /// </summary>
+    /// <param name="failed">Called with the reason if the file cannot be written, from any thread.</param>
+    /// <exception cref="IOException">The file cannot be watched.</exception>
+    void CorrectHosts(string containerId, string address, Action<string> failed);
 
     /// <summary>A starting container's hostname, which the engine's API reports only after the start; empty if the engine keeps it elsewhere.</summary>
     /// <exception cref="IOException">The container's file cannot be read.</exception>
@@ -35,9 +38,10 @@ public interface IContainerProcesses
     /// <exception cref="IOException">The container's file cannot be read.</exception>
     StoredContainer? ReadConfig(string engineRoot, string containerId);
 
-    /// <summary>The networks of the container that is starting in a sandbox; none if any of them is unknown.</summary>
+    /// <summary>The container that is starting in a sandbox.</summary>
+    /// <returns>An empty id if it is unknown, and no networks if any of them is.</returns>
     /// <exception cref="IOException">The engine's files cannot be read.</exception>
-    ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath);
+    (string Id, ImmutableArray<NetworkKind> Networks) ReadStarting(string sandboxPath);
 
     /// <summary>The ids of all containers, running or not, at a time when the engine is known to have one.</summary>
     /// <exception cref="IOException">The directory cannot be read, or is empty and thus not the engine's.</exception>

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Protocol.Endpoints;
@@ -39,7 +40,7 @@ internal sealed class JoinRequestActor(
                 _log.Warning("endpoint {0}: its container is not known yet: {1}", join.Endpoint.ToShortString(), found.Failure);
             }
 
-            _container = found.Id.Length > 0 ? found : found with { Networks = ReadNetworks() };
+            _container = found.Id.Length > 0 ? found : ReadFiles(found);
             if (found.Unpublished is { } network)
             {
                 string what = $"-p (ports) of container {found.Name}, because it is internal: "
@@ -58,17 +59,36 @@ internal sealed class JoinRequestActor(
     }
 
     /// <summary>After a boot, Docker starts containers before its API answers.</summary>
-    private StartingNetworks? ReadNetworks()
+    private ContainerFound ReadFiles(ContainerFound found)
     {
         try
         {
-            return processes.ReadStartingNetworks(join.SandboxPath) is [_, ..] all ? new(all) : null;
+            (string id, ImmutableArray<NetworkKind> networks) = processes.ReadStarting(join.SandboxPath);
+            return found with { IdInFiles = id, Networks = networks.IsEmpty ? null : new(networks) };
         }
         catch (IOException failure)
         {
             _log.Warning("endpoint {0}: multicast will work late: {1}", join.Endpoint.ToShortString(), failure.Message);
-            return null;
+            return found with { Networks = null };
         }
+    }
+
+    /// <summary>Docker adds the address to the container's hosts file after the reply.</summary>
+    private void CorrectHosts(string id, string address)
+    {
+        EventStream events = Context.System.EventStream;
+        string container = EndpointRecord.ShortId(id);
+        try
+        {
+            processes.CorrectHosts(id, address, Report);
+        }
+        catch (IOException failure)
+        {
+            Report(failure.Message);
+        }
+
+        void Report(string reason) =>
+            events.Publish(new Notice(ContainerProblems.HostsFileUnwritable.Raise(container, (container, reason))));
     }
 
     private void Join(Action<string> otherwise) => Ask<EndpointBound>(
@@ -230,6 +250,11 @@ internal sealed class JoinRequestActor(
 
     private void Answer(EndpointBound created, SandboxJoined joined)
     {
+        if ((_container.Id.Length > 0 ? _container.Id : _container.IdInFiles) is { Length: > 0 } id)
+        {
+            CorrectHosts(id, created.AddressText);
+        }
+
         caller.Tell(joined);
         _log.Info(
             "endpoint {0}: container {1} has {2} in network {3}",
@@ -284,6 +309,9 @@ internal sealed class JoinRequestActor(
         public static readonly ContainerFound None = new("", "", []);
 
         public string Failure { get; init; } = "";
+
+        /// <summary>The id by Docker's files, if its API has not told it.</summary>
+        public string IdInFiles { get; init; } = "";
 
         public ImmutableSortedDictionary<string, string>? Labels { get; init; }
 

@@ -14,16 +14,20 @@ internal static partial class ContainerHostsFile
     private const int HostnameBytesMax = 255;
 
     /// <summary>Pads the address instead of shifting the rest of the file, because Docker may append a line concurrently.</summary>
-    public static void Correct(string path)
+    /// <returns>The address of each line.</returns>
+    public static string[] Correct(string path)
     {
         using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         byte[] bytes = new byte[Math.Min(file.Length, BytesMax)];
-        file.ReadExactly(bytes);
-        foreach (Match mapped in MappedAddress().Matches(Encoding.Latin1.GetString(bytes)))
+        int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        string text = Encoding.Latin1.GetString(bytes, 0, length);
+        foreach (Match mapped in MappedAddress().Matches(text))
         {
             file.Position = mapped.Index;
             file.Write(Encoding.Latin1.GetBytes(mapped.Groups["address"].Value.PadRight(mapped.Length)));
         }
+
+        return [.. MappedAddress().Replace(text, "${address}").Split('\n').Select(line => line.Split(' ', '\t')[0])];
     }
 
     /// <summary>Appends the line that Docker writes for a container on a bridge, in place of a last line that lacks only the domain.</summary>

@@ -11,6 +11,8 @@ namespace MeshNet.Docker.Engine;
 public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeout, EngineDirectories directories)
     : IContainerProcesses
 {
+    private readonly HostsFileWatch _hostsFiles = new(TimeProvider.System);
+
     /// <summary>An instance for the local engine.</summary>
     public static ContainerProcesses OfThisHost(TimeSpan timeout, EngineDirectories directories) =>
         new(new CgroupProcesses(new CgroupProcessesOptions(), TimeProvider.System), timeout, directories);
@@ -21,15 +23,8 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) =>
         StopNoteWatch.Open(engineRoot, signalled, unwatched);
 
-    public void CorrectHosts(string engineRoot, string containerId)
-    {
-        string path = $"{engineRoot}/containers/{containerId}/hosts";
-        // The file is missing if the container has been removed.
-        if (File.Exists(path))
-        {
-            ContainerHostsFile.Correct(path);
-        }
-    }
+    public void CorrectHosts(string containerId, string address, Action<string> failed) =>
+        _hostsFiles.Expect($"{directories.Root}/containers/{containerId}/hosts", address, failed);
 
     public string ReadHostname(string engineRoot, string containerId)
     {
@@ -40,17 +35,18 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public StoredContainer? ReadConfig(string engineRoot, string containerId) =>
         ContainerConfigFile.Read(ContainerConfigFile.PathOf(engineRoot, containerId));
 
-    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath)
+    public (string Id, ImmutableArray<NetworkKind> Networks) ReadStarting(string sandboxPath)
     {
         string root = directories.Root;
         NetworkStoreFile store = NetworkStoreFile.Read(root);
-        if (store.FindContainerId(sandboxPath) is not { } id || ReadConfig(root, id) is not { Running: false } stored)
+        string id = store.FindContainerId(sandboxPath) ?? "";
+        if (id.Length == 0 || ReadConfig(root, id) is not { Running: false } stored)
         {
-            return [];
+            return (id, []);
         }
 
         ImmutableArray<NetworkKind> found = [.. stored.NetworkIds.Select(store.FindNetwork).OfType<NetworkKind>()];
-        return found.Length == stored.Networks.Length ? found : [];
+        return (id, found.Length == stored.Networks.Length ? found : []);
     }
 
     public ImmutableArray<string> ListConfigs(string engineRoot) =>

@@ -65,21 +65,12 @@ public sealed class DirectoryWatch : IDisposable
     /// <summary>Watches a directory. Idempotent.</summary>
     /// <returns>False when there is no such directory.</returns>
     /// <exception cref="SystemCallException">The inotify limit is reached.</exception>
-    public bool Add(string directory)
-    {
-        using BorrowedDescriptor used = new(_descriptor);
-        lock (_gate)
-        {
-            int watch = inotify_add_watch(used, directory, Arrivals);
-            if (watch < 0)
-            {
-                return errno == ENOENT || errno == ENOTDIR ? false : throw new SystemCallException($"watch {directory}", errno);
-            }
+    public bool Add(string directory) => Add(directory, Arrivals);
 
-            _directories[watch] = directory;
-        }
-        return true;
-    }
+    /// <summary>Reports a file once, like a new entry, when it is next written.</summary>
+    /// <returns>False when there is no such file.</returns>
+    /// <exception cref="SystemCallException">The inotify limit is reached.</exception>
+    public bool AddNextWrite(string file) => Add(file, IN_MODIFY | IN_ONESHOT);
 
     /// <summary>Ends the watch and joins its thread, so no callback runs afterwards. If a callback calls this, the thread runs until that callback returns.</summary>
     public void Dispose()
@@ -98,6 +89,23 @@ public sealed class DirectoryWatch : IDisposable
         {
             _thread.Join();
         }
+    }
+
+    private bool Add(string path, uint events)
+    {
+        using BorrowedDescriptor used = new(_descriptor);
+        lock (_gate)
+        {
+            int watch = inotify_add_watch(used, path, events);
+            if (watch < 0)
+            {
+                return errno == ENOENT || errno == ENOTDIR ? false : throw new SystemCallException($"watch {path}", errno);
+            }
+
+            _directories[watch] = path;
+        }
+
+        return true;
     }
 
     private unsafe void WakeThread()
@@ -194,7 +202,8 @@ public sealed class DirectoryWatch : IDisposable
             {
                 _lost();
             }
-            else if (Directory(watch, forget: (mask & IN_IGNORED) != 0) is { } directory && name.Length != 0)
+            else if (Directory(watch, forget: (mask & IN_IGNORED) != 0) is { } directory
+                && (name.Length != 0 || (mask & IN_MODIFY) != 0))
             {
                 _arrived(Path.Combine(directory, name));
             }

@@ -27,11 +27,13 @@ internal static partial class LibcAdditions
     public const int LOCK_UN = 8;
 
     /// <summary>sys/inotify.h.</summary>
+    public const uint IN_MODIFY = 0x2;
     public const uint IN_MOVED_TO = 0x80;
     public const uint IN_CREATE = 0x100;
     public const uint IN_Q_OVERFLOW = 0x4000;
     public const uint IN_IGNORED = 0x8000;
     public const uint IN_ONLYDIR = 0x1000000;
+    public const uint IN_ONESHOT = 0x80000000;
     public const int IN_CLOEXEC = 0x80000;
 
     /// <summary>sys/ptrace.h.</summary>

@@ -125,16 +125,6 @@ public sealed class DescribeTests : EngineTestKit
     }
 
     [Fact]
-    public void A_container_on_a_network_of_ours_finds_its_own_name()
-    {
-        Start();
-        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, EngineDemo, "bridge", Web));
-        Assert.DoesNotContain("hosts /var/lib/docker c", Engine.Calls);
-        Do(() => Engine.Emit(EngineEventKind.NetworkConnected, EngineDemo, "meshnet", Web));
-        Assert.Contains("hosts /var/lib/docker c", Engine.Calls);
-    }
-
-    [Fact]
     public void What_the_mesh_knows_already_is_not_told_again()
     {
         Start();

@@ -183,7 +183,10 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     /// <summary>What the engine has on its disk, by container.</summary>
     public Dictionary<string, StoredContainer> Configs { get; } = new(StringComparer.Ordinal);
 
-    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
+    /// <summary>The container that Docker's files name for any sandbox.</summary>
+    public string StartingId { get; set; } = "";
+
+    public (string Id, ImmutableArray<NetworkKind> Networks) ReadStarting(string sandboxPath) => (StartingId, []);
 
     public bool HasConfigDirectory { get; set; } = true;
 
@@ -271,7 +274,11 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
         return new Undo(() => _signalled = null);
     }
 
-    public void CorrectHosts(string engineRoot, string containerId) => Calls.Add($"hosts {engineRoot} {containerId[0]}");
+    /// <summary>The container whose hosts file is being watched, and the address that it is about to get.</summary>
+    public (string Id, string Address)? CorrectedHosts { get; private set; }
+
+    public void CorrectHosts(string containerId, string address, Action<string> failed) =>
+        CorrectedHosts = (containerId, address);
 
     /// <summary>What every container's hostname file holds.</summary>
     public string Hostname { get; set; } = "";

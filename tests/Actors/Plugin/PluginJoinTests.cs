@@ -36,6 +36,19 @@ public sealed class PluginJoinTests : PluginTestKit
         Assert.DoesNotContain(Engine.Calls, call => call.StartsWith("inspect", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_hosts_file_is_corrected_whether_or_not_Docker_names_the_container(bool isNamed)
+    {
+        MakeInside();
+        Attach(containerId: isNamed ? Web : "");
+        Engine.StartingId = isNamed ? "" : Web;
+        Ask(Join);
+        ExpectMsg<SandboxJoined>();
+        Assert.Equal((Web, "10.50.0.2"), Engine.CorrectedHosts);
+    }
+
     /// <summary>Docker would find it half made, and fail the start. If it takes for ever, Docker may as well try.</summary>
     [Fact]
     public void A_join_waits_while_docker_gwbridge_is_being_made_but_not_for_ever()

@@ -21,4 +21,29 @@ public sealed class ContainerHostsFileTests : IDisposable
         ContainerHostsFile.Correct(path);
         Assert.Equal(corrected, File.ReadAllText(path));
     }
+
+    [Fact]
+    public void The_address_of_each_join_is_corrected_when_Docker_writes_it()
+    {
+        string path = Path.Combine(_directory.Path, "hosts");
+        File.WriteAllText(path, "");
+        HostsFileWatch watch = new(TimeProvider.System);
+        string? failure = null;
+
+        foreach (string address in (string[])["10.1.0.5", "10.2.0.5"])
+        {
+            watch.Expect(path, address, reason => failure = reason);
+            Append("127.0.0.1\tlocalhost\n");
+            Append($"::ffff:{address}\tweb\n");
+            Assert.True(SpinWait.SpinUntil(() => IsCorrected(address), TimeSpan.FromMinutes(1)), failure);
+        }
+
+        bool IsCorrected(string address) => File.ReadAllText(path).Contains($"\n{address} ", StringComparison.Ordinal);
+
+        void Append(string line)
+        {
+            using StreamWriter file = new(new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite));
+            file.Write(line);
+        }
+    }
 }

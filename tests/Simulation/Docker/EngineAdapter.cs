@@ -66,7 +66,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) =>
         AsApi(engine.DisconnectRunningAsync(container));
 
-    public ImmutableArray<NetworkKind> ReadStartingNetworks(string sandboxPath) => [];
+    public (string Id, ImmutableArray<NetworkKind> Networks) ReadStarting(string sandboxPath) => ("", []);
 
     public ImmutableArray<string> ListConfigs(string engineRoot) => [.. engine.Containers.Keys];
 
@@ -102,7 +102,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
     /// <summary>Here a container that is stopped has ended at once.</summary>
     public IDisposable WatchSignals(string engineRoot, Action<string> signalled, Action<string> unwatched) => new CancellationTokenSource();
 
-    public void CorrectHosts(string engineRoot, string containerId)
+    public void CorrectHosts(string containerId, string address, Action<string> failed)
     {
         // Its containers have no files.
     }

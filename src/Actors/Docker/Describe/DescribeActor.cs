@@ -136,9 +136,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
             case EngineEventKind.ContainerStarted or EngineEventKind.ContainerDied:
                 _drain.Forget(id);
                 break;
-            case EngineEventKind.NetworkConnected when happened.Driver == EngineNames.Driver:
-                CorrectHosts(id);
-                break;
             case EngineEventKind.ContainerSignalled when StopDrain.IsEnd(happened.Signal) && _stacks.Remove(id):
                 // If it survives the signal, the next listing brings it back.
                 PublishSharers();
@@ -184,25 +181,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         if (_stacks.WasUsed && !before.SequenceEqual(_own.All.Select(own => own.Endpoint)))
         {
             PublishSharers();
-        }
-    }
-
-    /// <summary>Docker 28 connects a container some milliseconds before its first instruction.</summary>
-    private void CorrectHosts(string containerId)
-    {
-        if (_inspected.Engine.RootDirectory is not { Length: > 0 } engineRoot)
-        {
-            return;
-        }
-
-        try
-        {
-            _processes.CorrectHosts(engineRoot, containerId);
-        }
-        catch (IOException failure)
-        {
-            string container = EndpointRecord.ShortId(containerId);
-            Notify(ContainerProblems.HostsFileUnwritable.Raise(container, (container, reason: failure.Message)));
         }
     }
 
