@@ -58,7 +58,7 @@ public interface IEngine
     /// <summary>Creates a MeshNet network and returns its engine id. The engine calls the plugin meanwhile.</summary>
     Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken);
 
-    /// <summary>Whether the engine is running a prune.</summary>
+    /// <summary>Whether the engine is running a prune of networks.</summary>
     Task<bool> IsPruningAsync(CancellationToken cancellationToken);
 
     /// <summary>Removes a network; the engine calls our plugin back meanwhile. One that is already gone is not an error.</summary>

@@ -140,24 +140,11 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task<string> CreateNetworkAsync(NetworksCreateParameters network, CancellationToken cancellationToken) => Call(async () =>
         NotNull(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
 
-    /// <summary>
-    /// dockerd refuses a second prune before it reads the filters. These are invalid, and would match no network
-    /// either, so nothing is ever removed.
-    /// </summary>
+    /// <summary>A prune of containers may end between two of these questions, so the first is repeated.</summary>
     public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Call(async () =>
-    {
-        Dictionary<string, IDictionary<string, bool>> filters = Filter("label", "meshnet.none=1", "meshnet.none=2");
-        filters["meshnet-probe"] = filters["label"];
-        try
-        {
-            await engine.Networks.PruneNetworksAsync(new() { Filters = filters }, cancellationToken);
-            return false;
-        }
-        catch (DockerApiException refusal)
-        {
-            return refusal.StatusCode == HttpStatusCode.Conflict;
-        }
-    });
+        await IsAnyPruneRunningAsync(cancellationToken)
+        && (Extras is null || !await Extras.IsPruningContainersAsync(cancellationToken))
+        && await IsAnyPruneRunningAsync(cancellationToken));
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => Do(async () =>
     {
@@ -180,6 +167,25 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task DisconnectAsync(string network, string container, CancellationToken cancellationToken) => Do(() =>
         engine.Networks.DisconnectNetworkAsync(
             Segment(network), new NetworkDisconnectParameters { Container = container, Force = true }, cancellationToken));
+
+    /// <summary>
+    /// dockerd refuses a second prune before it reads the filters. These are invalid, and would match no network
+    /// either, so nothing is ever removed.
+    /// </summary>
+    private async Task<bool> IsAnyPruneRunningAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<string, IDictionary<string, bool>> filters = Filter("label", "meshnet.none=1", "meshnet.none=2");
+        filters["meshnet-probe"] = filters["label"];
+        try
+        {
+            await engine.Networks.PruneNetworksAsync(new() { Filters = filters }, cancellationToken);
+            return false;
+        }
+        catch (DockerApiException refusal)
+        {
+            return refusal.StatusCode == HttpStatusCode.Conflict;
+        }
+    }
 
     /// <summary>An engine that does not know EnableIPv4 would ignore it and give the network an IPv4 subnet too.</summary>
     private async Task RequireIpv6AloneAsync(CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 
 namespace MeshNet.Docker.Engine;
 
@@ -20,6 +21,21 @@ public sealed partial class EngineExtras(HttpClient http) : IDisposable
         Image? shown = response.IsSuccessStatusCode ? JsonSerializer.Deserialize(body, ExtrasJson.Default.Image) : null;
         return shown?.Descriptor?.Digest == variant.Digest ? EngineRecords.Sorted(shown.Config?.Labels) : null;
     }
+
+    /// <summary>
+    /// Whether the prune that is running is one of containers. Both kinds share one lock, and no call or event tells
+    /// them apart before their end, so this looks for that function in the stacks of dockerd's goroutines.
+    /// </summary>
+    /// <returns>False if it is not known.</returns>
+    internal async Task<bool> IsPruningContainersAsync(CancellationToken cancellationToken)
+    {
+        Uri path = new("/debug/pprof/goroutine?debug=1", UriKind.Relative);
+        using HttpResponseMessage response = await http.GetAsync(path, cancellationToken);
+        return ContainerPrune().IsMatch(await response.Content.ReadAsStringAsync(cancellationToken));
+    }
+
+    [GeneratedRegex(@"\(\*Daemon\)\.Containers?Prune\b")]
+    private static partial Regex ContainerPrune();
 
     private sealed record Platform(string Os, string Architecture, string Variant);
 

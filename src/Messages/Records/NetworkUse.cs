@@ -36,7 +36,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <summary>The id that this restored host had. The copies of data that it lists are now this host's.</summary>
     public NodeId? Replaces { get; init; }
 
-    /// <summary>False if it only lists removed services, which do not keep a network alive.</summary>
+    /// <summary>False if it only lists removed services or marks a former use, which blocks only a prune.</summary>
     public bool HasContainers => !Containers.IsEmpty;
 
     public NetworkUse WithServices(IEnumerable<ListedService> sorted)

@@ -10,6 +10,9 @@ public static class KeepLabel
 
     /// <summary>A prune removes only what is its host's own, as it does with bridges.</summary>
     public static bool MayPrune(NodeId host, NetworkView network) => network.NameLoses
-        || (network.Record.Creator?.Id == host && network.Record.Traits.HasFlag(NetworkTraits.FromDocker)
-            && !IsIn(network.Record.Labels));
+        || (PrunerOf(network.Record) == host && network.Uses.Keys.All(user => user == host));
+
+    /// <summary>The host whose prune removes a network that no other host has used; null if none does.</summary>
+    public static NodeId? PrunerOf(NetworkRecord network) =>
+        network.Traits.HasFlag(NetworkTraits.FromDocker) && !IsIn(network.Labels) ? network.Creator?.Id : null;
 }

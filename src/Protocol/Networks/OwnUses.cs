@@ -2,7 +2,8 @@ namespace MeshNet.Protocol.Networks;
 
 /// <summary>
 /// Publishes the networks that this host's containers refer to (R13). Docker reports a container late, so a network
-/// that is about to get one is claimed for it until then.
+/// that is about to get one is claimed for it until then. An empty record stays where another host's prune would
+/// otherwise remove a network that this host has used.
 /// </summary>
 public sealed class OwnUses(MeshContext context)
 {
@@ -12,7 +13,7 @@ public sealed class OwnUses(MeshContext context)
     private ImmutableSortedDictionary<NetworkId, TimeSpan> _claims =
         ImmutableSortedDictionary<NetworkId, TimeSpan>.Empty;
 
-    /// <summary>The networks on which this host lists removed services, as they were at the last check.</summary>
+    /// <summary>The networks with removed services or an empty record, as they were at the last check.</summary>
     private ImmutableSortedDictionary<NetworkId, NetworkView?> _withRemoved =
         ImmutableSortedDictionary<NetworkId, NetworkView?>.Empty;
 
@@ -95,13 +96,20 @@ public sealed class OwnUses(MeshContext context)
         return own.WithServices(own.Services.Concat(Removed.Of(network).ExceptBy(titles, service => service.Title)));
     }
 
+    private bool NeedsMark(NetworkId id) =>
+        context.Journal.Value(RecordKey.NetworkUse(id)) is not null
+        && context.Table.Network(id) is { Closing: false } network
+        && KeepLabel.PrunerOf(network.Record) is { } pruner
+        && pruner != context.Self;
+
     private void Publish(NetworkId network, NetworkUse use)
     {
         Removed.Note(network, use.Services);
-        _withRemoved = use.Services.Any(service => service.IsRemoved)
+        bool marksFormerUse = !use.HasContainers && use.Services.IsEmpty && NeedsMark(network);
+        _withRemoved = marksFormerUse || use.Services.Any(service => service.IsRemoved)
             ? _withRemoved.SetItem(network, context.Table.Network(network))
             : _withRemoved.Remove(network);
-        if (use.HasContainers || !use.Services.IsEmpty)
+        if (use.HasContainers || !use.Services.IsEmpty || marksFormerUse)
         {
             NodeId? former = context.Former is { IsInPlace: true, IsClone: false } ? context.Former.Id : null;
             context.Journal.Put(RecordKey.NetworkUse(network), (use with { Replaces = former }).Encode());

@@ -25,19 +25,21 @@ public sealed class PruneTests(DockerLab lab) : LabTest(lab)
     }
 
     [Fact]
-    public async Task A_prune_removes_an_idle_network_only_where_docker_created_it()
+    public async Task A_prune_removes_an_idle_network_only_where_docker_created_it_and_if_no_other_host_has_used_it()
     {
         await CreateNetworkEverywhere("own");
+        await CreateNetworkEverywhere("used");
         _ = (await Node1.MeshNet("network", "create", "shared")).Output;
         await Eventually.Becomes("shared is on node 2", Node2.Networks, networks => networks.Contains("shared"));
 
         _ = (await Node2.Docker("system", "prune", "-f")).Output;
-        _ = (await Node2.Docker("run", "--rm", "--network", "own", "lab", "true")).Output;
+        _ = (await Node2.Docker("run", "--rm", "--network", "used", "lab", "true")).Output;
         Assert.DoesNotContain("network-removal-refused", await Node2.Status(), StringComparison.Ordinal);
 
         _ = (await Node1.Docker("network", "prune", "-f")).Output;
         _ = (await Node1.Docker("run", "--rm", "--network", "shared", "lab", "true")).Output;
-        await Eventually.Becomes("only own is gone", Node2.Networks, networks => networks is ["shared"]);
+        await Eventually.Becomes(
+            "only own is gone", Node2.Networks, networks => networks.ToHashSet().SetEquals(["shared", "used"]));
     }
 
     [Theory]

@@ -57,6 +57,28 @@ public sealed class Networks_in_use_stay
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_prune_leaves_a_network_that_another_host_has_used_and_a_removal_does_not(int user, bool isPruned)
+    {
+        NetworkId idle = _cluster.MakeNetwork(0, "idle", traits: NetworkTraits.FromDocker);
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        ImmutableSortedDictionary<NetworkId, NetworkUse> none = ImmutableSortedDictionary<NetworkId, NetworkUse>.Empty;
+        _cluster.Ask<Acknowledged>(user, new ReportNetworkUses(none.Add(idle, NetworkUse.Of(["web"]))));
+        _cluster.Ask<Acknowledged>(user, new ReportNetworkUses(none));
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        _cluster.Ask(0, new UnbindNetwork("engine-0-idle") { IsPrune = true });
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(isPruned, _cluster.Machine(2).View.Networks.GetValueOrDefault(idle) is null or { Closing: true });
+
+        _cluster.Ask(2, new UnbindNetwork("engine-2-idle"));
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        NetworkView? left = _cluster.Machine(1).View.Networks.GetValueOrDefault(idle);
+        Assert.True(left is null or { Closing: true, Uses.Count: 0 });
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void The_host_that_takes_a_network_over_does_not_count_as_its_creator(bool isLeave)

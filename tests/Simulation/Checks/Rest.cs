@@ -274,6 +274,7 @@ internal sealed class Rest(World world)
         {
             // The containers of a host that has redefined a network wait for the new one, and must not keep the old one alive.
             NetworkUse? told = network.Uses.GetValueOrDefault(host.Id);
+            told = told is { HasContainers: false, Services.IsEmpty: true } ? null : told;
             told = told?.WithServices(told.Services.Select(one => one with { Aliases = null, Since = 0 }));
             if (told != (IsRedefined(host, network.Record.Name) ? null : uses.GetValueOrDefault(network.Id)))
             {
