@@ -22,7 +22,8 @@ internal sealed class Generator
         ];
     }
 
-    public static Plan Draw(int seed) => new Generator(seed).DrawPlan();
+    /// <summary>Seeds with userns-remap come in runs of ten, because each switch takes a new lab.</summary>
+    public static Plan Draw(int seed) => new Generator(seed).DrawPlan() with { IsRemapped = seed / 10 % 4 == 1 };
 
     public static Network BridgeOf(int host) => new($"bridge{host}", host, Shape.Bridge);
 

@@ -6,6 +6,9 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
     /// <summary>What follows the incidents; null for nothing.</summary>
     public BridgeImport? Import { get; init; }
 
+    /// <summary>The members' Docker runs with userns-remap.</summary>
+    public bool IsRemapped { get; init; }
+
     public List<Step> Steps()
     {
         World first = new(Containers);

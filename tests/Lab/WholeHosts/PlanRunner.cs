@@ -2,26 +2,30 @@ using MeshNet.Lab.Tests.Compatibility;
 
 namespace MeshNet.Lab.Tests.WholeHosts;
 
-/// <summary>Plays plans on one lab, which is made anew only if a failure has spoilt it.</summary>
+/// <summary>Plays plans on one lab, which is made anew only if a failure has spoilt it or a plan needs another.</summary>
 public sealed class PlanRunner : IAsyncLifetime
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(10);
-    private static readonly Line s_prepare =
-        new(null, $"tests/Lab/WholeHosts/prepare {Release.Last.Commit}{(IsOnLastRelease ? " all" : "")}");
 
     private readonly DockerLab _lab = DockerLab.Another(Topology.Hosts.Length, Topology.LabOptions);
     private readonly HashSet<(int Host, string Code)> _notices = [];
     private bool _isClean;
+    private bool _isRemapped;
 
     internal string[] SetUp =>
     [
         $"lab/up {_lab.Hosts.Count} {string.Join(' ', Topology.LabOptions)} --engine {Engine}",
-        $"{s_prepare}",
+        $"{Prepare}",
     ];
 
     private static string Engine => Environment.GetEnvironmentVariable("MESHNET_LAB_ENGINE") ?? "newest";
 
     private static bool IsOnLastRelease => Environment.GetEnvironmentVariable("MESHNET_TESTS_LAST_RELEASE") == "yes";
+
+    private Line Prepare => new(
+        null,
+        $"tests/Lab/WholeHosts/prepare {Release.Last.Commit}{(IsOnLastRelease ? " all" : "")}"
+            + (_isRemapped ? " userns" : ""));
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -33,11 +37,18 @@ public sealed class PlanRunner : IAsyncLifetime
     /// <returns>Null if the hosts agreed with the model after every step.</returns>
     internal async Task<Failure?> Play(Plan plan)
     {
+        if (_isClean && plan.IsRemapped != _isRemapped)
+        {
+            _lab.IsSpoilt = true;
+            _isClean = false;
+        }
+
         if (!_isClean)
         {
+            _isRemapped = plan.IsRemapped;
             _notices.Clear();
             await _lab.InitializeAsync();
-            _ = (await Run(s_prepare)).Output;
+            _ = (await Run(Prepare)).Output;
         }
 
         _isClean = false;
