@@ -7,29 +7,15 @@ internal sealed partial class SandboxResolver
 {
     private volatile bool _hasLinkRules;
 
-    private enum LookupPath
-    {
-        /// <summary>As for a container without a list. The answer opens nothing.</summary>
-        Usual,
-
-        /// <summary>A neighbour on a Docker network, which only Docker's resolver knows.</summary>
-        Engine,
-
-        Listed,
-        Exit,
-        Refused,
-
-        /// <summary>The list or the container's neighbours are not known yet.</summary>
-        Undecided,
-    }
-
     /// <summary>Completes when the sandbox's rules let a query for the name reach Docker's resolver.</summary>
     public Func<string, Task> AdmitToEngine { get; init; } = _ => Task.CompletedTask;
 
     public Func<ImmutableArray<string>> ReadSearchDomains { get; init; } = () => [];
 
-    private async Task<LookupPath> ChoosePathAsync(string name, SandboxReach reach, bool isDiagnosis)
+    /// <summary>Waits for what decides a lookup's path, and has a refusal recorded.</summary>
+    private async Task<ExternalLookup> DescribeAsync(string name, bool isDiagnosis)
     {
+        ExternalLookup lookup = new(name, await ReachabilityAsync());
         if (_table.Lookups is { IsPending: true })
         {
             Task timeout = Task.Delay(settings.UpstreamTimeout, stopping);
@@ -38,43 +24,24 @@ internal sealed partial class SandboxResolver
 
         if (_table.Lookups is not { } rules)
         {
-            return LookupPath.Usual;
+            return lookup;
         }
 
-        if (await IsNeighbourAsync(name, rules))
+        lookup = lookup with { Rules = rules, IsNeighbour = await IsNeighbourAsync(name, rules) };
+        if (lookup.MayBeAlias)
         {
-            return rules.GuardsEngine ? LookupPath.Engine : LookupPath.Usual;
+            bool countsRefusal = !isDiagnosis && !LookupRules.AllowsAnyName(rules.List) && !IsSearchAttempt(name);
+            lookup = lookup with { IsAlias = await AskObserverAsync(name, countsRefusal) };
         }
-
-        if (rules.IsPending)
-        {
-            return LookupPath.Undecided;
-        }
-
-        if (rules.ExitServers is not null)
+        else if (rules is { IsPending: false, ExitServers: not null } && !lookup.IsNeighbour && !_hasLinkRules)
         {
             // A query on a link that has no rules yet would be dropped.
-            if (!_hasLinkRules)
-            {
-                await AskObserverAsync(name, countsRefusal: false);
-                _hasLinkRules = true;
-            }
-
-            return reach == SandboxReach.Outside ? LookupPath.Exit : LookupPath.Usual;
+            await AskObserverAsync(name, countsRefusal: false);
+            _hasLinkRules = true;
         }
 
-        if (await IsListedAsync(name, rules, isDiagnosis))
-        {
-            return reach == SandboxReach.Outside ? LookupPath.Listed : LookupPath.Usual;
-        }
-
-        if (!rules.RefusesUnlisted)
-        {
-            return LookupPath.Usual;
-        }
-
-        bool mayBeNeighbour = _table.Container.IsPending || _table.Container.AreLocalNamesPending;
-        return mayBeNeighbour && !name.Contains('.') ? LookupPath.Undecided : LookupPath.Refused;
+        ContainerDns container = _table.Container;
+        return lookup with { AreNeighboursPending = container.IsPending || container.AreLocalNamesPending };
     }
 
     /// <summary>Docker reports a neighbour a moment after its start, so an unknown short name waits for that.</summary>
@@ -89,23 +56,6 @@ internal sealed partial class SandboxResolver
         }
 
         return _table.HasLocal(name);
-    }
-
-    /// <summary>Also has a refusal recorded. No list can have a name without a dot, which is a container's.</summary>
-    private async Task<bool> IsListedAsync(string name, LookupRules rules, bool isDiagnosis)
-    {
-        if (rules.Lists(name))
-        {
-            return true;
-        }
-
-        if (!name.Contains('.'))
-        {
-            return false;
-        }
-
-        bool countsRefusal = !isDiagnosis && !LookupRules.AllowsAnyName(rules.List) && !IsSearchAttempt(name);
-        return await AskObserverAsync(name, countsRefusal);
     }
 
     /// <summary>Whether a resolver library has appended a search domain to a name that it also asks alone.</summary>

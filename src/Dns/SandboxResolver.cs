@@ -182,9 +182,8 @@ internal sealed partial class SandboxResolver(
 
         try
         {
-            SandboxReach reach = await ReachabilityAsync();
-            string name = $"{question.Name}";
-            LookupPath path = await ChoosePathAsync(name, reach, isDiagnosis);
+            ExternalLookup asked = await DescribeAsync($"{question.Name}", isDiagnosis);
+            LookupPath path = asked.Path;
             if (path == LookupPath.Refused)
             {
                 // After any other error, resolver libraries retry, and some skip the rest of their search list.
@@ -194,15 +193,14 @@ internal sealed partial class SandboxResolver(
 
             (byte[]? reply, bool opens) = path switch
             {
-                LookupPath.Usual =>
-                    (await AskOthersAsync(message, name, transport, reach), false),
+                LookupPath.Usual => (await AskOthersAsync(message, asked, transport), false),
                 LookupPath.Engine => (await AskForNeighbourAsync(message, question), false),
                 LookupPath.Exit => (await AskThroughExitAsync(message, transport), false),
                 LookupPath.Listed => await AskForListedAsync(message, transport),
                 _ => (null, false),
             };
             // Without egress other names do not exist, unless a server that the container can reach should have answered.
-            if (reply is null && path == LookupPath.Usual && reach != SandboxReach.Outside
+            if (reply is null && path == LookupPath.Usual && asked.Reach != SandboxReach.Outside
                 && !ChosenAddresses.Any(server => IPAddress.IsLoopback(server) || _table.Holds(server)))
             {
                 counters.Answered(since);
@@ -271,7 +269,7 @@ internal sealed partial class SandboxResolver(
     private bool MayBeLocal(string name) => !_table.Container.LocalNetworks.IsEmpty
         && (!name.Contains('.') || _table.Container.AreLocalNamesPending || _table.HasLocal(name));
 
-    private async Task<byte[]?> AskOthersAsync(byte[] message, string name, DnsTransport transport, SandboxReach reach)
+    private async Task<byte[]?> AskOthersAsync(byte[] message, ExternalLookup lookup, DnsTransport transport)
     {
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         deadline.CancelAfter(settings.ForwardTimeout);
@@ -279,15 +277,9 @@ internal sealed partial class SandboxResolver(
         byte[]? reply = null;
         try
         {
-            reply = reach switch
-            {
-                SandboxReach.Others => await AskEngineAsync(message, transport),
-                SandboxReach.Outside when IsEngineOutdated() =>
-                    MayBeLocal(name) ? await AskEngineAsync(message, transport) : null,
-                SandboxReach.Outside when engine is not null => await engine.AskAsync(message, transport, deadline.Token),
-                _ => null,
-            };
-
+            bool isOutdated = lookup.Reach == SandboxReach.Outside && IsEngineOutdated();
+            Resolver first = lookup.First(isOutdated, isOutdated && MayBeLocal(lookup.Name));
+            reply = await AskAsync(first, message, transport, deadline.Token);
             if (IsAnswer(reply))
             {
                 return reply;
@@ -295,30 +287,31 @@ internal sealed partial class SandboxResolver(
 
             bool wasSlow = Stopwatch.GetElapsedTime(since) > settings.EngineNameTimeout;
             await WaitForReportAsync(table => table.Container.IsPending);
-            if (ChosenAddresses is { IsEmpty: false } servers)
-            {
-                byte[]? own = await Chosen!.AskAsync(servers, message, transport, deadline.Token);
-                return IsAnswer(own) ? own : reply ?? own;
-            }
-
-            if (reach != SandboxReach.Outside)
-            {
-                return null;
-            }
-
-            byte[]? ofHost = await upstreams!.AskAsync(message, transport, deadline.Token);
-            if (wasSlow && IsAnswer(ofHost))
+            Resolver second = lookup.Second(hasChosen: !ChosenAddresses.IsEmpty);
+            byte[]? other = await AskAsync(second, message, transport, deadline.Token);
+            if (second == Resolver.Host && wasSlow && IsAnswer(other))
             {
                 _hasEngineTimedOut = true;
             }
 
-            return ofHost ?? reply;
+            bool prefersOther = second == Resolver.Host || IsAnswer(other);
+            return prefersOther ? other ?? reply : reply ?? other;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
             return reply;
         }
     }
+
+    private Task<byte[]?> AskAsync(
+        Resolver resolver, byte[] message, DnsTransport transport, CancellationToken deadline) => resolver switch
+        {
+            Resolver.Engine when engine is not null => engine.AskAsync(message, transport, deadline),
+            Resolver.EngineBriefly => AskEngineAsync(message, transport),
+            Resolver.Chosen => Chosen!.AskAsync(ChosenAddresses, message, transport, deadline),
+            Resolver.Host => upstreams!.AskAsync(message, transport, deadline),
+            _ => Task.FromResult<byte[]?>(null),
+        };
 
     private static bool IsAnswer(byte[]? reply) =>
         DnsHeader.TryRead(reply, out DnsHeader header) && !DnsReply.IsFailure(header.ResponseCode);

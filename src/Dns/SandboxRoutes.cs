@@ -47,15 +47,3 @@ internal static class SandboxRoutes
     private static bool TryHex(string digits, out uint value) =>
         uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 }
-
-/// <summary>What a sandbox can reach besides mesh networks.</summary>
-internal enum SandboxReach
-{
-    Nothing,
-
-    /// <summary>Docker networks without egress: only Docker's resolver can know further names.</summary>
-    Others,
-
-    /// <summary>A default route.</summary>
-    Outside,
-}
