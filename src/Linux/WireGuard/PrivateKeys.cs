@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using static MeshNet.Linux.Interop.LibCrypto;
 
 namespace MeshNet.Linux.WireGuard;
 
@@ -16,18 +15,14 @@ public static class PrivateKeys
     }
 
     /// <summary>The public key for this private key.</summary>
-    public static unsafe WireGuardKey ToPublic(this WireGuardSecret secret)
+    public static WireGuardKey ToPublic(this WireGuardSecret secret)
     {
-        byte* result = stackalloc byte[WireGuardKey.Length];
-        nuint length = WireGuardKey.Length;
-        fixed (byte* own = secret.Bytes)
+        if (!X25519DiffieHellman.IsSupported)
         {
-            nint pair = EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, 0, own, WireGuardKey.Length);
-            bool isMade = pair != 0 && EVP_PKEY_get_raw_public_key(pair, result, &length) == 1;
-            EVP_PKEY_free(pair);
-            return isMade
-                ? new WireGuardKey(new ReadOnlySpan<byte>(result, WireGuardKey.Length))
-                : throw new CryptographicException("this host's OpenSSL has no X25519, which WireGuard needs");
+            throw new CryptographicException("this host's OpenSSL has no X25519, which WireGuard needs");
         }
+
+        using X25519DiffieHellman pair = X25519DiffieHellman.ImportPrivateKey(secret.Bytes);
+        return new(pair.ExportPublicKey());
     }
 }
