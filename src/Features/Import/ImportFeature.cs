@@ -7,7 +7,10 @@ public static class ImportFeature
         null,
         new ProblemFeature(
             "Import",
-            [ImportProblems.Unfinished, ImportProblems.Undone, ImportProblems.Failed, ImportProblems.Unreadable]))
+            [
+                ImportProblems.Unfinished, ImportProblems.Undone, ImportProblems.Failed, ImportProblems.Unreadable,
+                ImportProblems.DatabaseRepaired,
+            ]))
     {
         Service = mesh => new Imports(mesh.Settings),
         Routes = control => new ImportRoutes(control),

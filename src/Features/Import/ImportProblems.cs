@@ -35,6 +35,17 @@ public static class ImportProblems
         Help = "This is what `meshnet import --from bridge` has printed, in case its terminal was lost.",
     };
 
+    public static readonly ProblemType<(string id, string copy)> DatabaseRepaired = new(
+        "docker-database-repaired",
+        Severity.Notice,
+        "an interrupted import left the bridge {id} half removed, so the daemon changed its IPAM driver to 'null' in "
+            + "Docker's network/files/local-kv.db. That file was saved first, as {copy}",
+        Remedy.Steps("delete the copy once Docker runs"))
+    {
+        Help = "Docker before 24 does not start with a half-removed bridge. After the change it finishes the removal "
+            + "by itself. The notice returns at each start of the daemon, until the copy is deleted.",
+    };
+
     public static readonly ProblemType<string> Unreadable = new(
         "import-record-unreadable",
         Severity.Warning,

@@ -78,9 +78,11 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
 
         try
         {
-            if (HalfRemovedBridge.Repair(path, bridge.Id))
+            string copy = _store.CopyOfDatabase(bridge.Id);
+            if (HalfRemovedBridge.Repair(path, bridge.Id, copy))
             {
-                log.Info("import of {0}: repaired the half-removed bridge in {1}", bridge.Name, path);
+                const string Text = "import of {0}: repaired the half-removed bridge in {1}, after saving that as {2}";
+                log.Warning(Text, bridge.Name, path, copy);
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -100,6 +102,7 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
             ConversionRecord? unfinished = FindUnfinished(out Problem? unreadable);
             bool isStuck = unreadable is not null || (unfinished is not null && failure is not null);
             Report(system, problems, unreadable, isStuck, failure);
+            AnnounceRepairs(system);
             await undone.ReviewAsync(stop);
             underWay.Clear();
             system.EventStream.Publish(new Importing(Network: null));
@@ -201,6 +204,23 @@ internal sealed class Imports(MeshNetSettings settings) : IImports, IStatusSourc
         if (failure is not null && !isStuck)
         {
             board.Announce(ImportProblems.Failed.Raise(network, (network, failure.Message)));
+        }
+    }
+
+    /// <summary>The copies are the record, because most repairs happen before the daemon has a status.</summary>
+    private void AnnounceRepairs(ActorSystem system)
+    {
+        try
+        {
+            foreach ((string id, string copy) in _store.ListCopiesOfDatabase())
+            {
+                ProblemBoard.Of(system).Announce(ImportProblems.DatabaseRepaired.Raise(id, (id, copy)));
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Status reports that the folder cannot be read.
+            system.Log.Debug("the copies of Docker's database cannot be listed: {0}", failure.Message);
         }
     }
 

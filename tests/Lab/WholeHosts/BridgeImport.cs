@@ -37,7 +37,9 @@ internal sealed record BridgeImport(Network Bridge, Interruption Interruption, i
         [
             new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply"), .. flows])
             {
-                Notices = Interruption == Interruption.KilledCommand ? [] : [(Host, "import-failed")],
+                Notices = Interruption == Interruption.KilledCommand
+                    ? []
+                    : [(Host, "import-failed"), (Host, "docker-database-repaired")],
             },
             new("Import", world, [new(Host, $"{Command} --apply"), .. flows]),
             new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge, .. flows]),

@@ -12,6 +12,8 @@ public sealed class HalfRemovedBridgeTests : IDisposable
 
     private string Path => $"{_directory.Path}/local-kv.db";
 
+    private string Copy => new ConversionStore(_directory.Path).CopyOfDatabase("a1");
+
     public void Dispose() => _directory.Dispose();
 
     [Fact]
@@ -20,11 +22,24 @@ public sealed class HalfRemovedBridgeTests : IDisposable
         string others = Record("a1", "false", Subnets) + Record("a1", "true", Subnets) + Record("b2", "true", "");
         string damaged = Record("a1", "true", "");
         File.WriteAllText(Path, others + damaged + others);
+        Directory.CreateDirectory($"{_directory.Path}/imports");
 
-        Assert.True(HalfRemovedBridge.Repair(Path, "a1"));
+        Assert.True(HalfRemovedBridge.Repair(Path, "a1", Copy));
 
         Assert.Equal(others + damaged.Replace("\"default\"", "\"null\"   ") + others, File.ReadAllText(Path));
-        Assert.False(HalfRemovedBridge.Repair(Path, "a1"));
+        Assert.False(HalfRemovedBridge.Repair(Path, "a1", Copy));
+        Assert.Equal(others + damaged + others, File.ReadAllText(Copy));
+        Assert.Equal([("a1", Copy)], new ConversionStore(_directory.Path).ListCopiesOfDatabase());
+    }
+
+    [Fact]
+    public void Nothing_changes_if_the_copy_cannot_be_saved()
+    {
+        File.WriteAllText(Path, Record("a1", "true", ""));
+
+        Assert.ThrowsAny<IOException>(() => HalfRemovedBridge.Repair(Path, "a1", Copy));
+
+        Assert.Equal(Record("a1", "true", ""), File.ReadAllText(Path));
     }
 
     [Fact]
@@ -33,7 +48,7 @@ public sealed class HalfRemovedBridgeTests : IDisposable
         File.WriteAllText(Path, Record("a1", "true", ""));
         using FileStream docker = new(Path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
 
-        Assert.Throws<IOException>(() => HalfRemovedBridge.Repair(Path, "a1"));
+        Assert.Throws<IOException>(() => HalfRemovedBridge.Repair(Path, "a1", Copy));
     }
 
     private static string Record(string id, string inDelete, string subnets) => "\0é" + $$"""

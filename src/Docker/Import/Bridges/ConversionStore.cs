@@ -13,6 +13,7 @@ namespace MeshNet.Docker.Import.Bridges;
 public sealed class ConversionStore(string stateDirectory)
 {
     private const string Extension = ".json";
+    private const string CopyPrefix = "local-kv.db.before-";
 
     private readonly string _directory = Path.Combine(stateDirectory, "imports");
 
@@ -40,6 +41,17 @@ public sealed class ConversionStore(string stateDirectory)
         File.Move($"{path}.new", path, overwrite: true);
         LinuxFile.SyncDirectory(_directory);
     }
+
+    /// <summary>Where Docker's database is saved before the repair of a <see cref="HalfRemovedBridge"/>.</summary>
+    public string CopyOfDatabase(string networkId) =>
+        Path.Combine(_directory, CopyPrefix + string.Concat(networkId.Where(char.IsAsciiHexDigit).Take(12)));
+
+    /// <summary>Those copies, each with the short id of its network.</summary>
+    public IEnumerable<(string NetworkId, string Path)> ListCopiesOfDatabase() =>
+        from path in Directory.Exists(_directory) ? Directory.GetFiles(_directory, $"{CopyPrefix}*") : []
+        let id = Path.GetFileName(path)[CopyPrefix.Length..]
+        where id.All(char.IsAsciiHexDigit)
+        select (id, path);
 
     public void Delete(string network)
     {

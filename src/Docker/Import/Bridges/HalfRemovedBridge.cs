@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using MeshNet.Actors.Docker;
+using MeshNet.Linux.Files;
 
 namespace MeshNet.Docker.Import.Bridges;
 
@@ -30,9 +31,10 @@ public static partial class HalfRemovedBridge
     /// Lets Docker start, and finish the removal by itself. The records are JSON without a checksum. Old copies of
     /// this one in free pages may change too, which does no harm.
     /// </summary>
+    /// <param name="copy">Where the file is saved first. Without that copy, nothing is changed.</param>
     /// <returns>False if the network is not in that state.</returns>
     /// <exception cref="IOException">Also while Docker has the file open.</exception>
-    public static bool Repair(string path, string networkId)
+    public static bool Repair(string path, string networkId, string copy)
     {
         // FileShare.None takes the same lock as Docker does.
         using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
@@ -44,6 +46,11 @@ public static partial class HalfRemovedBridge
                where match.Groups["id"].Value == networkId
                select match.Groups["ipam"].Index,
         ];
+        if (places.Length > 0 && !File.Exists(copy))
+        {
+            Save(file, copy);
+        }
+
         foreach (int place in places)
         {
             file.Position = place;
@@ -52,6 +59,34 @@ public static partial class HalfRemovedBridge
         }
 
         return places.Length > 0;
+    }
+
+    /// <summary>The copy gets its name only when it is whole, so one that exists is from before any change.</summary>
+    private static void Save(FileStream file, string copy)
+    {
+        string draft = $"{copy}.new";
+        FileStreamOptions options = new()
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        try
+        {
+            using (FileStream saved = new(draft, options))
+            {
+                file.Position = 0;
+                file.CopyTo(saved);
+                saved.Flush(flushToDisk: true);
+            }
+
+            File.Move(draft, copy);
+            LinuxFile.SyncDirectory(Path.GetDirectoryName(copy)!);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
     }
 
     /// <summary>Go sorts the fields, so an intact record has <c>ipamV4Info</c> next.</summary>
