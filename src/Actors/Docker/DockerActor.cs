@@ -155,18 +155,16 @@ public sealed class DockerActor : WorkQueueActor
         StartSteps();
     }
 
-    /// <summary>Listing waits for the first view, because there is nothing to compare it with before.</summary>
+    /// <summary>
+    /// Listing waits for the first view, because there is nothing to compare it with before. A listing also brings each
+    /// stage of a rejoin to the repairers.
+    /// </summary>
     private void OnView(MeshView view)
     {
-        if (view.HasRejoinedSince(_view))
-        {
-            _repair.Tell(new Rejoined());
-        }
-
-        bool first = _view is null;
+        bool isDue = view.Rejoin != _view?.Rejoin;
         _view = view;
         _own.Follow(view);
-        if (first)
+        if (isDue)
         {
             Want(ListKey);
         }
@@ -371,7 +369,7 @@ public sealed class DockerActor : WorkQueueActor
         Publish(complete);
         _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
-        _reconnect.Tell(new CutOffListed(_view!.Self, listed.Listing.Engine.RootDirectory, _cutOff.Found));
+        _reconnect.Tell(new CutOffListed(_view!, listed.Listing.Engine.RootDirectory, _cutOff.Found));
         ReportProblems();
         if (isOpen)
         {

@@ -40,6 +40,7 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
     private bool _isLazyCommitDue;
     private bool _ticksFast;
     private bool _isQuarantineTold;
+    private bool _wasRejoinDue;
 
     public GossipActor(GossipSetup setup)
     {
@@ -340,6 +341,12 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
             _setup.Membership.Tell(new AnnounceQuarantine());
         }
 
+        if (_machine.IsRejoinDue && !_wasRejoinDue)
+        {
+            Context.System.EventStream.Publish(new RejoinDue());
+        }
+
+        _wasRejoinDue = _machine.IsRejoinDue;
         if (!holdsView && _machine.View is var view && !ReferenceEquals(view, _published))
         {
             _machine.NotePublished(Now);
@@ -472,3 +479,6 @@ public sealed class GossipActor : TransportReceiver, IWithTimers, IHoldsState
 
     private sealed record Tick;
 }
+
+/// <summary>On the event stream: this host can take a new id, or has yet to join under it.</summary>
+public sealed record RejoinDue;

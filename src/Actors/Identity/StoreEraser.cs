@@ -15,6 +15,7 @@ public static class StoreEraser
         Buckets.Keyring, Buckets.PublicKey, Buckets.Skipped, Buckets.Invitation, Buckets.Clients,
         Buckets.BootLabels, Buckets.Connections, Buckets.Edges, Buckets.ContainerNetworks, Buckets.FormerSubnet,
         Buckets.ImageLabels, Buckets.FailedStarts, Buckets.FormerSelf, Buckets.RemovedCopies, Buckets.EngineDirectories,
+        Buckets.Rejoin, Buckets.Reconnections,
     ];
 
     /// <summary>What describes the machine and its containers, and so outlasts an id.</summary>
@@ -22,6 +23,7 @@ public static class StoreEraser
     [
         NodeIdentityStore.Bucket, "node", Buckets.BootLabels, Buckets.Connections, Buckets.ContainerNetworks,
         Buckets.ImageLabels, Buckets.FailedStarts, Buckets.EngineDirectories,
+        Buckets.Rejoin, Buckets.Reconnections,
     ];
 
     /// <summary>

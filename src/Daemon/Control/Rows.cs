@@ -221,9 +221,12 @@ public static class Rows
         }
     }
 
-    private static ImmutableSortedDictionary<string, InspectedContainer> Containers(MeshView view, NetworkView network) =>
-        network.Endpoints.Values.ToImmutableSortedDictionary(
-            endpoint => endpoint.Record.ContainerId.Length > 0 ? endpoint.Record.ContainerId : $"ep-{endpoint.Id}",
+    /// <summary>A clone has its original's container ids, and only one endpoint can have each as its key.</summary>
+    private static ImmutableSortedDictionary<string, InspectedContainer> Containers(MeshView view, NetworkView network)
+    {
+        HashSet<string> taken = [""];
+        return network.Endpoints.Values.OrderBy(endpoint => endpoint.Owner != view.Self).ToImmutableSortedDictionary(
+            endpoint => taken.Add(endpoint.Record.ContainerId) ? endpoint.Record.ContainerId : $"ep-{endpoint.Id}",
             endpoint => new InspectedContainer(
                 endpoint.Name,
                 endpoint.Id.ToString(),
@@ -240,6 +243,7 @@ public static class Rows
                 NodeDead = endpoint.IsOnDeadHost,
             },
             StringComparer.Ordinal);
+    }
 
     /// <summary>Docker and Compose list a container's own name and short id as aliases too. That name is a service only where names are shared.</summary>
     private static IEnumerable<string> ServiceNames(NetworkRecord network, EndpointRecord record) => record.Kind is EndpointKind.Host or EndpointKind.Client ? [] :

@@ -3,13 +3,11 @@ using Akka.Event;
 using MeshNet.Actors.Events;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
-using MeshNet.Protocol.Lifecycle.Procedures;
 
 namespace MeshNet.Daemon.Events;
 
 /// <summary>
-/// Polls every few seconds for state that no actor publishes: this host's problems, the progress of removals, and
-/// whether a restored host can rejoin.
+/// Polls every few seconds for state that no actor publishes: this host's problems, and the progress of removals.
 /// </summary>
 public sealed class HostWatch : IAsyncDisposable
 {
@@ -72,23 +70,6 @@ public sealed class HostWatch : IAsyncDisposable
         {
             IsAnswered = figures.Told is null or { Missing.IsEmpty: true },
         });
-        if (figures.Told?.Gossip?.Standing.IsRejoinDue == true)
-        {
-            await RejoinAsync();
-        }
-    }
-
-    private async Task RejoinAsync()
-    {
-        try
-        {
-            _system.Log.Warning("this host's state is a copy, so it joins its mesh under a new id");
-            await _control.RejoinAsync(RejoinKind.Automatic, _stop.Token);
-        }
-        catch (ControlException failed)
-        {
-            _system.Log.Warning("the rejoin has not finished: {0}", failed.Message);
-        }
     }
 
     private async Task<EpochReport?> EpochAsync()

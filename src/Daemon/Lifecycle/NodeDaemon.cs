@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using MeshNet.Actors;
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Paths;
@@ -15,6 +16,7 @@ using MeshNet.Hosting.ActorRuntime;
 using MeshNet.Hosting.Logging;
 using MeshNet.Hosting.Service;
 using MeshNet.Protocol.Events;
+using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Paths;
@@ -37,6 +39,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     private readonly SemaphoreSlim _changing = new(1);
     private readonly CancellationTokenSource _ending = new();
     private BootstrapService? _bootstrap;
+    private IActorRef? _rejoin;
 
     public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
@@ -69,6 +72,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         ResumeProcedure resume = new(_presence.Life, _context.Store.Read);
         await _presence.RunAsync(resume, _ending.Token);
         _invitations.Load();
+        _rejoin = _context.System.ActorOf(PropsFactory.Create(() => new RejoinActor(ContinueRejoinAsync)));
         _bootstrap = _context.Settings.Bootstrap is { } settings ? new(_context, settings, _presence, this, _removal) : null;
     }
 
@@ -136,9 +140,11 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         {
             MembershipView members = await MembersAsync(CancellationToken.None);
             IEnumerable<string> privacy = await new PathEncryptor(_presence).JoinNotesAsync(_context.Times.Paths);
+            HostStanding standing = await _presence.StandingAsync(CancellationToken.None);
+            IEnumerable<string> notes = standing.Problem is { } pending ? privacy.Append($"{pending}") : privacy;
             if (!JoinAdvice.HasOutboundOnly(members))
             {
-                return privacy;
+                return notes;
             }
 
             // The tunnel actor says whether this host has WireGuard only after the mesh's state has arrived.
@@ -149,7 +155,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
             }
 
             PathAnswers paths = await KnownPathsAsync(CancellationToken.None);
-            return JoinAdvice.Notes(members, await ViewAsync(CancellationToken.None), paths.Status?.PublicAddress).Concat(privacy);
+            MeshView known = await ViewAsync(CancellationToken.None);
+            return JoinAdvice.Notes(members, known, paths.Status?.PublicAddress).Concat(notes);
         }
         catch (ControlException late)
         {
@@ -188,6 +195,9 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
         await _presence.RunAsync(rejoin, interrupted);
         return rejoin.Result;
     }, cancellation);
+
+    private Task ContinueRejoinAsync() =>
+        _presence.Inside is null ? Task.CompletedTask : RejoinAsync(RejoinKind.Automatic, CancellationToken.None);
 
     public Task<string> LeaveAsync(CancellationToken cancellation) => ChangeAsync(async interrupted =>
     {
@@ -327,6 +337,7 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     /// <summary>Rolls back a change in progress and refuses new ones, while callers can still get a response.</summary>
     public async Task EndChangesAsync()
     {
+        _rejoin?.Tell(PoisonPill.Instance);
         await _ending.CancelAsync();
         if (Interlocked.Exchange(ref _bootstrap, null) is { } bootstrap)
         {

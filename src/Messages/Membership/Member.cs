@@ -92,6 +92,9 @@ public sealed record MembershipView(NodeId Self, ImmutableSortedDictionary<NodeI
     /// <summary>Other members take another start of this id for alive, so another machine may be running.</summary>
     public bool HasRival { get; init; }
 
+    /// <summary>Two machines have lately answered under this id.</summary>
+    public bool HasTwin { get; init; }
+
     /// <summary>A later start of this id has declared itself a copy, so this machine is the original.</summary>
     public bool HasCopyYielded { get; init; }
 

@@ -25,6 +25,11 @@ public sealed record MeshView(
     /// </summary>
     public bool KeepsUnknown => !IsSynced && !HasUnsyncedLockout;
 
+    public RejoinStage Rejoin { get; init; }
+
+    /// <summary>This host has just taken its id in a rejoin, and its daemon has not restarted since.</summary>
+    public bool HasNewId { get; init; }
+
     /// <summary>Networks that a user has just removed from this engine, and may be about to create again.</summary>
     public ImmutableSortedSet<NetworkId> Withheld { get; init; } = [];
 

@@ -50,14 +50,16 @@ public static class EndpointNames
 
     /// <summary>An exited container of this host does not: its endpoint is deleted when Docker starts another of that name.</summary>
     private static bool Yields(MeshContext context, EndpointView holder) =>
-        holder.Owner != context.Original && (holder.IsOnDeadHost || (holder.HasExited && holder.Owner != context.Self));
+        (holder.IsOnDeadHost || (holder.HasExited && holder.Owner != context.Self))
+        && !context.FormerIds.IsOriginal(holder.Owner)
+        && !context.Copies.IsOriginal(holder);
 
     /// <summary>
     /// A host that may be restored or a clone starts its containers beside those of its former id. Their stamps are
     /// larger, so they get their names when that id is removed.
     /// </summary>
     private static bool Refuses(MeshContext context, EndpointView holder) =>
-        !Yields(context, holder) && (holder.Owner != context.Original || context.Former!.IsClone);
+        !Yields(context, holder) && !context.FormerIds.All.Contains(new(holder.Owner, IsInPlace: false));
 
     private static EndpointView[] Rivals(MeshContext context, NetworkId network, EndpointId self, string name, EndpointKind kind) =>
     [

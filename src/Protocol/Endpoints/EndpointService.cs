@@ -69,6 +69,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
 
     public void Join(long request, JoinEndpoint asked)
     {
+        context.Copies.Note(asked.ContainerId);
         if (Find(asked.Endpoint) is not { } endpoint)
         {
             context.Outbox.Refuse(request, "meshnet does not know this endpoint, because it was created before meshnet's store was lost: try again", RefusalCode.Expired);
@@ -126,6 +127,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
 
     public void Describe(long request, DescribeEndpoint asked)
     {
+        context.Copies.Note(asked.ContainerId);
         if (Find(asked.Endpoint) is { } endpoint)
         {
             EndpointRecord record = endpoint.Record;
@@ -220,6 +222,7 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
 
     public void Attach(long request, AttachContainer asked)
     {
+        context.Copies.Note(asked.ContainerId);
         if (Find(asked.Endpoint) is { } known)
         {
             if (known.Record.Health == EndpointHealth.Exited)
@@ -277,13 +280,10 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
         });
     }
 
-    /// <summary>The endpoint's id follows from the container's, so a copy's record would hide the original's.</summary>
     private string? AttachRefusal(NetworkView network, AttachContainer asked, EndpointKind kind) =>
-        network.Endpoints.GetValueOrDefault(asked.Endpoint) is { } twin && twin.Owner == context.Original
-            ? $"the same container is attached on {context.Table.NameOf(twin.Owner)}, of which this host is a copy: "
-                + "create the container again, or run 'meshnet rejoin' if status names it"
-            : EndpointNames.ContainerRefusal(context, network.Id, asked.Endpoint, asked.Name, kind)
-                ?? EndpointMacs.Refusal(context, network.Id, asked.Mac);
+        context.Copies.AttachRefusal(network, asked.Endpoint)
+        ?? EndpointNames.ContainerRefusal(context, network.Id, asked.Endpoint, asked.Name, kind)
+        ?? EndpointMacs.Refusal(context, network.Id, asked.Mac);
 
     /// <summary>Deletes all endpoints of this host, after its removal from the mesh.</summary>
     public void EndAll()
@@ -297,6 +297,11 @@ public sealed class EndpointService(MeshContext context, NetworkService networks
     /// <summary>Deletes endpoints that the engine no longer has, and expires unused reservations (R4).</summary>
     public void Reconcile(ReconcileEngine listing)
     {
+        if (listing.Containers is not null)
+        {
+            context.Copies.Follow(listing.Containers);
+        }
+
         HashSet<(NetworkId Network, uint Address)> stale = [];
         foreach (OwnEndpoint endpoint in Joined().Concat(_created.Values).ToArray())
         {

@@ -201,7 +201,15 @@ public sealed class EpochCoordinator
     private EpochQuorum QuorumFor(IReadOnlyCollection<NodeId> assertedOff) =>
         _context.Settings.Sabotage == Sabotage.MajorityOfOthers
             ? Quorum.Without(_wanted.SelectMany(wanted => wanted.Targets).Select(target => target.Node))
-        : Quorum.IsReached(Reachable) ? Quorum : Quorum.Without(assertedOff);
+        : Quorum.IsReached(Reachable) ? Quorum : Quorum.Without(Absent(assertedOff));
+
+    /// <summary>
+    /// The former ids of other restored hosts cannot vote either, or two restores of three hosts would block each
+    /// other. Each must still acknowledge the removal or be removed itself, before any address is used again.
+    /// </summary>
+    private IEnumerable<NodeId> Absent(IReadOnlyCollection<NodeId> assertedOff) => assertedOff.Count == 0
+        ? []
+        : Reachable.SelectMany(host => _context.AttributesOf(host).FormerIds()).Except(Reachable).Union(assertedOff);
 
     private bool IsSmallestReachableVoter() =>
         Voters.FirstOrDefault(voter => voter == _context.Self || _context.Requester.Peers.Contains(voter)) == _context.Self

@@ -52,6 +52,9 @@ public sealed class EpochService
     /// <summary>Whether this leaving node may delete its records: no vote or removal depends on it any more.</summary>
     public bool IsReleased => _coordinator.IsReleased && !_logs.Unsettled.Any();
 
+    /// <summary>Whether enough voters can be reached, if these hosts are asserted off.</summary>
+    public bool CanDecide(IReadOnlyCollection<NodeId> assertedOff) => _coordinator.CanDecide(assertedOff);
+
     public void Load(ReadBucket read)
     {
         _acceptor.Load(read);

@@ -107,7 +107,8 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
                 IEnumerable<string> sentences = answer.Removal.Targets
                     .Select(target => Describe(target, answer.Removal.IsReplacement))
                     .Concat(left)
-                    .Concat(answer.Removal.Targets.SelectMany(Admitted));
+                    .Concat(answer.Removal.Targets.SelectMany(Admitted))
+                    .Distinct();
                 context.Outbox.Reply(answer.Removal.Request, new NodesRemoved(string.Join("; ", sentences)));
             }
         }

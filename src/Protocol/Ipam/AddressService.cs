@@ -13,7 +13,7 @@ public sealed class AddressService(
     private readonly FirstAddresses _firsts = new(context);
     private readonly Exhaustion _exhaustion = new(context);
 
-    private bool AwaitsRejoin => context.Former is { IsClone: false, Endpoints: null };
+    private IEnumerable<NodeId> FormerIds => context.FormerIds.Present.Select(former => former.Id);
 
     /// <summary>At start, when all networks are loaded.</summary>
     public void Load() => _firsts.Load();
@@ -347,7 +347,7 @@ public sealed class AddressService(
             allocator.Reserve(address, context.Now, tenant.Container, tenant.ByLabel);
             done(address, "");
         }
-        else if (AwaitsRejoin && context.Table.Endpoints(id).At(address).Any(one => one.Owner == context.Former!.Id))
+        else if (context.Table.Endpoints(id).At(address).Any(one => FormerIds.Contains(one.Owner)))
         {
             done(null, $"{DescribeUse(id, address)}: {FormerIdAdvice}");
         }
@@ -386,7 +386,7 @@ public sealed class AddressService(
         else
         {
             string where = allocator.IsLimited ? $" in its range {string.Join(", ", allocator.Ranges)}" : "";
-            string why = AwaitsRejoin ? FormerIdAdvice : refusal ?? "another container took the last one";
+            string why = FormerIds.Any() ? FormerIdAdvice : refusal ?? "another container took the last one";
             done(null, $"{title} has no free address{where}: {why} ({_exhaustion.Describe(id, allocator)})");
         }
     }

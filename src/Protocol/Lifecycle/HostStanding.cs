@@ -13,6 +13,12 @@ public sealed record HostStanding(HostPhase Phase, Problem? Problem = null)
     /// <inheritdoc cref="FormerSelf.IsInPlace"/>
     public bool IsInPlace { get; init; }
 
+    /// <summary>The ids of this host that <c>meshnet rejoin</c> would remove.</summary>
+    public ValueArray<NodeId> FormerIds { get; init; }
+
+    /// <summary>The host has had time to meet the others, and reaches enough voters for that removal.</summary>
+    public bool CanRemoveFormer { get; init; }
+
     /// <summary>The mesh does not depend on this host's state any more, so a join may erase it.</summary>
     public bool IsOut => Phase is HostPhase.Left or HostPhase.Removed;
 

@@ -39,5 +39,9 @@ internal sealed class MembershipProblems(SwimContext context)
         }
     }
 
-    private void Publish() => context.Table.Annotate(view => view with { Problems = [.. _open.Values.Select(open => open.Problem)] });
+    private void Publish() => context.Table.Annotate(view => view with
+    {
+        Problems = [.. _open.Values.Select(open => open.Problem)],
+        HasTwin = _open.GetValueOrDefault(context.Identity.Id).Problem?.Type == MemberProblems.Cloned,
+    });
 }

@@ -18,7 +18,7 @@ public sealed class Swim
     private readonly Heartbeats _heartbeats;
     private readonly Prober _prober;
     private readonly ProbeRelay _relay;
-    private readonly Rejoin _rejoin;
+    private readonly LostMembers _lost;
     private readonly TableSync _sync;
     private readonly JoinAttempt _join;
     private readonly IdentityChallenges _challenges;
@@ -43,7 +43,7 @@ public sealed class Swim
         _heartbeats = new Heartbeats(_context);
         _prober = new Prober(_context, _broadcaster, _rules, _heartbeats);
         _relay = new ProbeRelay(_context, _broadcaster);
-        _rejoin = new Rejoin(_context, _broadcaster);
+        _lost = new LostMembers(_context, _broadcaster);
         _sync = new TableSync(_context, _rules);
         _join = new JoinAttempt(_context);
         _challenges = new IdentityChallenges(_context, _rules, _self);
@@ -90,7 +90,7 @@ public sealed class Swim
     {
         if (_cloneCheck.State == IdentityState.Announced)
         {
-            _rejoin.Call(address);
+            _lost.Call(address);
         }
     });
 
@@ -370,14 +370,14 @@ public sealed class Swim
             _isAnnounced = true;
             RememberSelf();
             _prober.Start();
-            _rejoin.Start();
+            _lost.Start();
         }
 
         _context.Problems.Advance();
         _rules.Advance();
         _prober.Advance();
         _relay.Advance();
-        _rejoin.Advance();
+        _lost.Advance();
         _join.Advance();
         _challenges.NoticeDouble();
         _challenges.NoticeAddresses();
@@ -440,7 +440,7 @@ public sealed class Swim
 
     private TimeSpan Earliest()
     {
-        TimeSpan due = _prober.NextDue < _rejoin.NextDue ? _prober.NextDue : _rejoin.NextDue;
+        TimeSpan due = _prober.NextDue < _lost.NextDue ? _prober.NextDue : _lost.NextDue;
         ReadOnlySpan<TimeSpan?> others =
         [
             _rules.NextDue, _relay.NextDue, _broadcaster.NextDue, _join.NextDue, _challenges.NextDue,

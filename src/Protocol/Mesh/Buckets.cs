@@ -42,6 +42,12 @@ public static class Buckets
     /// <summary>The identity that this host had before its quarantine.</summary>
     public const string FormerSelf = "former-self";
 
+    /// <summary>How far a rejoin has come.</summary>
+    public const string Rejoin = "rejoin";
+
+    /// <summary>A former endpoint's id → the settings with which its container is being connected again.</summary>
+    public const string Reconnections = "reconnections";
+
     /// <summary>This node's id → the log versions that its starts have skipped (R9).</summary>
     public const string Skipped = "skipped";
 

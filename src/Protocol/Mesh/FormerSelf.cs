@@ -7,7 +7,7 @@ namespace MeshNet.Protocol.Mesh;
 /// </summary>
 /// <param name="Successor">The host's new id.</param>
 /// <param name="IsClone">The identity belongs to another machine, so this host takes nothing over.</param>
-/// <param name="Contacts">Where to join.</param>
+/// <param name="Contacts">Where to join; none if the host has joined with a token.</param>
 public sealed record FormerSelf(NodeId Id, NodeId Successor, bool IsClone, ImmutableArray<IPEndPoint> Contacts)
 {
     private static readonly byte[] s_key = "former"u8.ToArray();
@@ -16,6 +16,9 @@ public sealed record FormerSelf(NodeId Id, NodeId Successor, bool IsClone, Immut
 
     /// <summary>This machine has its address. Otherwise it may be running, cut off from the mesh.</summary>
     public bool IsInPlace { get; init; }
+
+    /// <summary>A join with a token erases the keys by which WireGuard clients and edges know a host.</summary>
+    public bool HasKeys => !Contacts.IsEmpty;
 
     /// <summary>Its exported bridges, once it is asserted off.</summary>
     public ImmutableArray<ExportedBridge> Bridges { get; init; } = [];

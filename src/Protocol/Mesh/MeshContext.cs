@@ -19,6 +19,8 @@ public sealed class MeshContext
         Epochs = new(this);
         Admissions = new(this);
         Edges = new(this);
+        FormerIds = new(this);
+        Copies = new(this);
     }
 
     public required MeshSettings Settings { get; init; }
@@ -60,10 +62,9 @@ public sealed class MeshContext
     /// <summary>The id that this host has given up in a rejoin.</summary>
     internal FormerSelf? Former { get; set; }
 
-    /// <summary>
-    /// The host of which this one is, or may be, a clone. It keeps its names even while it seems dead.
-    /// </summary>
-    internal NodeId? Original => Former is { IsInPlace: false } ? Former.Id : null;
+    internal FormerIds FormerIds { get; }
+
+    internal CopiedContainers Copies { get; }
 
     public NodeId Self => Journal.Log.Owner;
 

@@ -123,10 +123,18 @@ public static class MeshProblems
     public static IEnumerable<Problem> OfRejoined(MeshView view, MembershipView members) =>
         from host in members.Members.Values
         where host.Id != view.Self && host.Status is MemberStatus.Alive or MemberStatus.Suspect
+        where view.Nodes.ContainsKey(host.Id)
+        let named = view.Attributes.GetValueOrDefault(host.Id, AttributesRecord.None).FormerIds()
+        let ids = named.Where(id => members.Members.GetValueOrDefault(id) is { Status: not MemberStatus.Left })
+        where ids.Any()
         let isInPlace = view.AttributeOf(host.Id, RejoinedHosts.InPlace).Length > 0
-        where isInPlace || view.AttributeOf(host.Id, RejoinedHosts.Elsewhere).Length > 0
-        from former in members.Members.Values
-        where former.Status != MemberStatus.Left && view.Attributes[host.Id].NamesFormer(former.Id)
         let type = isInPlace ? PeerRejoinPending : s_peerRejoinElsewhere
-        select type.Raise(host.Name, (host: host.Name, id: former.Id.ToShortString()));
+        select type.Raise(host.Name, (host: host.Name, id: Describe(ids)));
+
+    /// <summary>A host's former ids, as its problem names them.</summary>
+    internal static string Describe(IEnumerable<NodeId> former)
+    {
+        string[] ids = [.. former.Select(id => id.ToShortString())];
+        return ids.Length == 1 ? ids[0] : $"{ids[0]} (and {Printable.List([.. ids.Skip(1)])}, from other restores)";
+    }
 }

@@ -37,7 +37,7 @@ internal sealed class MeshServices
         Leaving = new LeaveService(context, Networks, Epochs, Keys);
         Join = new PendingJoin(context);
         context.Former = FormerSelf.Read(read, context.Self);
-        Former = new FormerSelfService(context, this);
+        Former = new FormerSelfService(context, this, read);
     }
 
     public Subnets Subnets { get; }

@@ -80,7 +80,8 @@ public sealed class MeshStateMachine
         _replicator.DigestReceived += _returning.Hear;
         MeshServices services = new(_context, epoch, rows.Read, secret);
         (_epochs, _keys, _ipamOnly, _leaving, _join) = (services.Epochs, services.Keys, services.IpamOnlyNetworks, services.Leaving, services.Join);
-        _views = new ViewBuilder(_context, services.Networks, _keys, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), HasLockout);
+        _views = new ViewBuilder(
+            _context, services, () => IsSynced || _context.Table.Nodes.Keys.All(node => node == Self), HasLockout);
         _requests = new RequestRouter(_context, services, () => Standing, _views, () => IsAwaitingEcho);
         _clients = services.Clients;
         _former = services.Former;
@@ -130,9 +131,11 @@ public sealed class MeshStateMachine
         _ when _keys.ShutOut is { } problem => new(HostPhase.ShutOut, problem),
         _ when _former.IsJoining => new(HostPhase.Joining, _former.Problem) { IsRejoinDue = true },
         _ when Replicas.Own.Entry(RecordKey.Node) is null => HostStanding.Joining,
-        _ when _former.Problem is { } pending => new(HostPhase.Member, pending),
-        _ => HostStanding.Member,
+        _ => _former.OfMember(hasMetPeers: _context.Now - _startedAt >= s_contactTimeout),
     };
+
+    /// <summary>As <see cref="Standing"/> had it after the last input.</summary>
+    public bool IsRejoinDue { get; private set; }
 
     /// <inheritdoc cref="Lag"/>
     public TimeSpan Behind => _context.Lag.Value;
@@ -264,6 +267,7 @@ public sealed class MeshStateMachine
     {
         _context.Now = now;
         _echo.Follow(members);
+        _context.FormerIds.Follow(members);
     }
 
     /// <summary>Whether a node has left, or never finished its join. False until this node has synced.</summary>
@@ -462,7 +466,9 @@ public sealed class MeshStateMachine
             _follower.Follow();
         }
 
-        _life.MoveTo(Standing.Phase);
+        HostStanding standing = Standing;
+        _life.MoveTo(standing.Phase);
+        IsRejoinDue = standing.IsRejoinDue;
         _context.Acknowledgements.AskNew(_context.Now);
     }
 

@@ -11,6 +11,7 @@ internal sealed class ViewBuilder
     private readonly Func<bool> _isSynced;
     private readonly Func<bool> _hasLockout;
     private readonly KeyService _keys;
+    private readonly FormerSelfService _former;
     private readonly ulong _revisionsBefore;
     private Inputs _made;
     private ulong? _disputes;
@@ -18,14 +19,14 @@ internal sealed class ViewBuilder
     private MeshView? _view;
     private MeshView? _published;
 
-    public ViewBuilder(
-        MeshContext context, NetworkService networks, KeyService keys, Func<bool> isSynced, Func<bool> hasLockout)
+    public ViewBuilder(MeshContext context, MeshServices services, Func<bool> isSynced, Func<bool> hasLockout)
     {
         _isSynced = isSynced;
         _hasLockout = hasLockout;
-        _keys = keys;
+        _keys = services.Keys;
+        _former = services.Former;
         _context = context;
-        _networks = networks;
+        _networks = services.Networks;
         // Revisions must keep rising when a failed state machine is replaced; it made fewer than one view per 100 ns.
         _revisionsBefore = (ulong)context.Now.Ticks;
     }
@@ -38,7 +39,7 @@ internal sealed class ViewBuilder
             bool hasLockout = !isSynced && _hasLockout();
             Inputs revision = new(
                 _context.Table.Revision, _networks.Revision, isSynced, hasLockout, _keys.Secret, _keys.TunnelSecrets,
-                _context.Edges.Live);
+                _context.Edges.Live, _former.Stage);
             if (_view is null || _made != revision)
             {
                 _made = revision;
@@ -63,6 +64,8 @@ internal sealed class ViewBuilder
                     Secret = revision.Secret,
                     TunnelSecrets = revision.TunnelSecrets,
                     HasUnsyncedLockout = revision.HasLockout,
+                    Rejoin = revision.Rejoin,
+                    HasNewId = _former.HasNewId,
                 };
             }
 
@@ -102,5 +105,6 @@ internal sealed class ViewBuilder
         bool HasLockout,
         ClusterSecret Secret,
         ImmutableSortedDictionary<NodeId, ClusterSecret> TunnelSecrets,
-        ValueArray<EdgeRecord> Edges);
+        ValueArray<EdgeRecord> Edges,
+        RejoinStage Rejoin);
 }

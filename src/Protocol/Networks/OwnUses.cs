@@ -111,7 +111,7 @@ public sealed class OwnUses(MeshContext context)
             : _withRemoved.Remove(network);
         if (use.HasContainers || !use.Services.IsEmpty || marksFormerUse)
         {
-            NodeId? former = context.Former is { IsInPlace: true, IsClone: false } ? context.Former.Id : null;
+            NodeId? former = context.FormerIds.LastUserOf(network);
             context.Journal.Put(RecordKey.NetworkUse(network), (use with { Replaces = former }).Encode());
         }
         else

@@ -47,18 +47,33 @@ public sealed class FailedStartTests : EngineTestKit
     }
 
     [Theory]
-    [InlineData(RejoinedHosts.InPlace)]
-    [InlineData(RejoinedHosts.Elsewhere)]
-    public void One_that_waited_for_a_rejoin_starts_as_soon_as_its_address_is_free(string attribute)
+    [InlineData(RejoinStage.Pending, true, 2)]
+    [InlineData(RejoinStage.Pending, false, 1)]
+    [InlineData(RejoinStage.Clone, false, 1)]
+    public void Containers_start_together_only_without_former_addresses(RejoinStage stage, bool isNew, int starts)
     {
-        View = Mesh.Empty.AwaitingRejoin(attribute);
+        View = Mesh.Empty with { Rejoin = stage, HasNewId = isNew };
+        Stopped("always", "demo", PluginMissing);
+        Engine.Containers.Add(Mesh.Container('d', "db", running: false, mode: "demo"));
+        Engine.Details[Mesh.EngineId('d')] = Engine.Details[Mesh.EngineId('c')] with { Id = Mesh.EngineId('d') };
+        Engine.Hold("start c");
+        Engine.Hold("start d");
+        Start();
+
+        Assert.Equal(starts, Engine.Calls.Count(call => call is "start c" or "start d"));
+    }
+
+    [Fact]
+    public void One_that_waited_for_a_rejoin_starts_as_soon_as_its_address_is_free()
+    {
+        View = Mesh.Empty with { Rejoin = RejoinStage.Pending };
         Stopped("always", "demo", PluginMissing);
         Engine.Refusals["start c"] = "remote: run 'meshnet rejoin' here";
         Start();
         Advance(TimeSpan.FromMinutes(10));
 
         Engine.Refusals["start c"] = "remote: the removal is not confirmed yet";
-        View = Mesh.Empty;
+        View = Mesh.Empty with { Rejoin = RejoinStage.Finished };
         Assert.EndsWith("not confirmed yet", Assert.Single(Unrevived), StringComparison.Ordinal);
 
         Engine.Refusals.Clear();

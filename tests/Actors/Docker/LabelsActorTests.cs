@@ -249,8 +249,8 @@ public sealed class LabelsActorTests : LabelsTestKit
     [Fact]
     public void One_that_waited_for_a_rejoin_is_attached_at_once()
     {
-        MeshView rejoined = View;
-        View = rejoined.AwaitingRejoin(RejoinedHosts.Elsewhere);
+        MeshView rejoined = View with { Rejoin = RejoinStage.Finished };
+        View = rejoined with { Rejoin = RejoinStage.Pending };
         Answers[typeof(AttachContainer)] = _ => new Refused("run 'meshnet rejoin' here", RefusalCode.StepFailed);
         Start();
         Starting(process: 41);

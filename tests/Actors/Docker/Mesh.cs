@@ -36,9 +36,6 @@ internal static class Mesh
             EndpointView.None);
     }
 
-    public static MeshView AwaitingRejoin(this MeshView view, string attribute) =>
-        view with { Attributes = view.Attributes.SetItem(Self, new(NoText.Add(attribute, $"{Other}"))) };
-
     public static MeshView With(this MeshView view, NetworkView network) =>
         view with { Revision = view.Revision + 1, Networks = view.Networks.SetItem(network.Id, network) };
 

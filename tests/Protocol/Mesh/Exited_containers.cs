@@ -38,7 +38,7 @@ public sealed class Exited_containers
     public void Another_host_can_take_its_name()
     {
         Exit("container-web");
-        Assert.IsType<EndpointBound>(_cluster.Run(2, _demo, "demo", "web"));
+        _cluster.Ask<EndpointBound>(2, new AttachContainer("demo", new(9), "web", "another-web", [], Address: null));
         Assert.True(Web.NameLoses);
     }
 

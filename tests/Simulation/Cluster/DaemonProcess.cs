@@ -41,7 +41,11 @@ internal sealed class DaemonProcess(World world, Host host)
             }
             else if (procedure.Advance(answer, world.Now) is { } step)
             {
-                Execute(step, Continue);
+                host.BeforeStep?.Invoke(step);
+                if (!_isKilled)
+                {
+                    Execute(step, Continue);
+                }
             }
             else
             {

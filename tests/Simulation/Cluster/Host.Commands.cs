@@ -19,6 +19,9 @@ internal sealed partial class Host
     /// <summary>Through whom it joins; null for any member.</summary>
     public Host? JoinsThrough { get; set; }
 
+    /// <summary>Runs before each step of a procedure, and may kill the daemon.</summary>
+    public Action<HostStep>? BeforeStep { get; set; }
+
     /// <summary>The key that it last got from its contact.</summary>
     public ClusterSecret? JoinKey { get; private set; }
 
@@ -67,7 +70,7 @@ internal sealed partial class Host
     /// <summary><c>meshnet leave</c>. The host joins again afterwards, unless it <see cref="IsLeaving"/>.</summary>
     public Task<StepFailure?> Leave() => Change(life => new LeaveProcedure(life, DaemonProcess.Times));
 
-    /// <summary><c>meshnet rejoin</c>, or the daemon's own poll. A host that ends up outside stays there.</summary>
+    /// <summary><c>meshnet rejoin</c>, or the daemon's own part. A host that ends up outside stays there.</summary>
     public Task<StepFailure?> Rejoin(RejoinKind kind)
     {
         if (!HasEntered || _changing is { IsCompleted: false })

@@ -111,8 +111,11 @@ internal sealed partial class Host
 
     public bool HasStarted { get; private set; }
 
+    /// <summary>The release that its next daemon claims to be.</summary>
+    public string Version { get; set; } = "1";
+
     /// <summary>What it tells of itself.</summary>
-    public NodeRecord Record => new(Name, Address.Address, 1500, "1") { JoinedOver = JoinedOver };
+    public NodeRecord Record => new(Name, Address.Address, 1500, Version) { JoinedOver = JoinedOver };
 
     /// <summary>Null for a host of 0.6.0. In a world with sites, hosts join at public addresses.</summary>
     public ValueArray<IPNetwork>? JoinedOver
@@ -257,6 +260,7 @@ internal sealed partial class Host
         WasRolledBack = true;
         Disk.Restore(snapshot.Disk);
         Witness.Epoch = snapshot.Epoch;
+        Id = new NodeIdentityStore(Disk, Witness).Read()!.Id;
         return true;
     }
 

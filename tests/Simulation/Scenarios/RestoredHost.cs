@@ -11,9 +11,9 @@ namespace MeshNet.Simulation.Scenarios;
 /// <summary>Restores and clones that rejoin under a new id (R9). The seed draws the faults.</summary>
 internal static class RestoredHost
 {
-    private const string Network = "demo";
+    internal const string Network = "demo";
     private const uint Fixed = 0x0A4D00C8;
-    private const int NewAddress = 9_000;
+    internal const int NewAddress = 9_000;
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);
 
     /// <summary>Much less than it takes to find a host dead.</summary>
@@ -293,7 +293,7 @@ internal static class RestoredHost
             others.Select(other => Unknown(host, other, name)).FirstOrDefault(reason => reason is not null);
     }
 
-    private static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)
+    internal static (Stage Stage, Host Host) BackUp(int nodes, ulong seed)
     {
         Stage stage = new(nodes, seed);
         stage.Gather();
@@ -309,7 +309,7 @@ internal static class RestoredHost
         return (stage, host);
     }
 
-    private static void Converge(Stage stage)
+    internal static void Converge(Stage stage)
     {
         stage.Pass(10_000);
         stage.Until(s_minute, stage.FindStranger, 1000);
@@ -333,7 +333,7 @@ internal static class RestoredHost
     }
 
     /// <summary>Restarts in between make it likely that the copy's next start has the lower epoch.</summary>
-    private static void Restore(Stage stage, Host host, SplitMix64 random, IPEndPoint? address = null)
+    internal static void Restore(Stage stage, Host host, SplitMix64 random, IPEndPoint? address = null)
     {
         for (int starts = host.IsUp ? random.Next(3) : 0; starts > 0; starts--)
         {
@@ -355,29 +355,29 @@ internal static class RestoredHost
         stage.Until(s_minute, () => host.HasEntered ? null : "it does not start");
     }
 
-    /// <summary>Does what the daemon's watch does, and passes on what is missing.</summary>
-    private static string? Poll(Host host, string? missing)
+    /// <summary>Does what the daemon does by itself, and passes on what is missing.</summary>
+    internal static string? Poll(Host host, string? missing)
     {
         _ = host.Rejoin(RejoinKind.Automatic);
         return missing;
     }
 
-    private static void Rejoin(Stage stage, Host host, RejoinKind kind)
+    internal static void Rejoin(Stage stage, Host host, RejoinKind kind)
     {
         StepFailure? failure = stage.Await(host.Rejoin(kind));
         Stage.Require(failure is null, "R9", $"the rejoin fails: {failure?.Reason}");
     }
 
-    private static string? Down(Host host, string name) =>
+    internal static string? Down(Host host, string name) =>
         host.Engine.Containers.Values.Single(one => one.Name == name) is { IsRunning: false } down
             ? $"{name} does not run: {down.StartError}"
             : null;
 
-    private static EndpointView? Endpoint(Host seenBy, NodeId owner, string name) =>
+    internal static EndpointView? Endpoint(Host seenBy, NodeId owner, string name) =>
         Stage.View(seenBy).Networks.Values.SelectMany(network => network.Endpoints.Values)
             .FirstOrDefault(one => one.Owner == owner && one.Name == name);
 
-    private static string? Unknown(Host host, Host seenBy, string name = "web") =>
+    internal static string? Unknown(Host host, Host seenBy, string name = "web") =>
         Down(host, name) ?? (Endpoint(seenBy, host.Id, name) is null ? $"{seenBy.Name} does not know {name}" : null);
 
     private static string? FindUsed(Host seenBy, NodeId former) =>
@@ -389,10 +389,10 @@ internal static class RestoredHost
     private static void AddClient(Host host, string name, byte key) => Stage.Ask<Acknowledged>(
         host, new AddClient(name, [Network], new([.. Enumerable.Repeat(key, WireGuardKey.Length)]), Expires: null));
 
-    private static ImmutableArray<ClientView> Clients(Host seenBy) => ClientView.All(Stage.View(seenBy));
+    internal static ImmutableArray<ClientView> Clients(Host seenBy) => ClientView.All(Stage.View(seenBy));
 
     /// <summary>The addresses and keys of a host's clients and exposures.</summary>
-    private static string[] Places(Host seenBy, NodeId owner) =>
+    internal static string[] Places(Host seenBy, NodeId owner) =>
     [
         .. from one in Stage.View(seenBy).Networks.Values.SelectMany(network => network.Endpoints.Values)
            where one.Owner == owner && !one.IsContainer

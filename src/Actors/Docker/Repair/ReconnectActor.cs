@@ -1,6 +1,7 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Repair;
 
@@ -11,25 +12,21 @@ namespace MeshNet.Actors.Docker.Repair;
 /// </summary>
 internal sealed class ReconnectActor : WorkQueueActor, IBlocks
 {
-    private static readonly TimeSpan s_fixedAddressPoll = TimeSpan.FromSeconds(2);
-
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
-    private readonly IDurableStore _store;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _reporter = new(Context.System);
     private readonly SortedDictionary<string, CutOffContainer> _cutOff = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Docker forgets the settings at the disconnection, so they are kept until a connection succeeds.
+    /// Docker forgets the settings at the disconnection, so they are stored from before that until a connection
+    /// succeeds. The next daemon repeats both steps, because Docker may still be in the middle of either.
     /// </summary>
-    private readonly SortedDictionary<string, Connection> _begun = new(StringComparer.Ordinal);
+    private readonly ContainerRows<Reconnection> _begun;
+    private readonly SortedSet<string> _failed = new(StringComparer.Ordinal);
 
     /// <summary>A listing that began before a step ended still has its endpoint.</summary>
     private readonly SortedSet<string> _done = new(StringComparer.Ordinal);
-
-    /// <summary>The former id's row goes when that is removed, which is when the fixed addresses become free.</summary>
-    private readonly bool _hadFormer;
     private CutOffListed? _listed;
 
     public ReconnectActor(IEngine engine, IContainerProcesses processes, IDurableStore store, DockerOptions options)
@@ -37,8 +34,7 @@ internal sealed class ReconnectActor : WorkQueueActor, IBlocks
     {
         _engine = engine;
         _processes = processes;
-        _store = store;
-        _hadFormer = store.Read(Buckets.FormerSelf).Any();
+        _begun = new(store, Buckets.Reconnections, Reconnection.Decode, Reconnection.Encode);
         Receive<CutOffListed>(OnListed);
         Receive<Finished>(OnFinished);
     }
@@ -50,55 +46,69 @@ internal sealed class ReconnectActor : WorkQueueActor, IBlocks
         foreach (string key in Queue.Due(Now).TakeWhile(_ => !Queue.IsFull))
         {
             Queue.Start(key);
-            Begin(key, FormerSelf.Read(_store.Read, _listed!.Self));
+            try
+            {
+                Begin(key);
+            }
+            catch (Exception failure) when (failure is IOException or StoreException)
+            {
+                Notify(failure);
+                Queue.Failed(key, Now);
+            }
         }
     }
 
     private void OnListed(CutOffListed listed)
     {
-        if (!_hadFormer)
-        {
-            return;
-        }
-
         _listed = listed;
         _cutOff.Clear();
         _done.IntersectWith(listed.Containers.Select(one => one.EndpointId));
-        foreach (CutOffContainer container in listed.Containers.ExceptBy(_done, one => one.EndpointId))
+
+        // A clone's containers would be refused for their names, and then be without a network.
+        if (listed.View.Rejoin is RejoinStage.Pending or RejoinStage.Finished)
         {
-            _cutOff[container.EndpointId] = container;
-            Queue.Add(container.EndpointId);
+            foreach (CutOffContainer container in listed.Containers.ExceptBy(_done, one => one.EndpointId))
+            {
+                _cutOff[container.EndpointId] = container;
+            }
         }
 
+        string[] wanted = [.. _cutOff.Keys.Union(_begun.ById.Keys).Where(key => !Queue.IsRunning(key))];
+        Array.ForEach(wanted, Queue.Add);
         StartSteps();
     }
 
-    private void Begin(string key, FormerSelf? former)
+    private void Begin(string key)
     {
-        // A clone's containers would be refused for their names, and then be without a network.
-        CutOffContainer? container = _begun.GetValueOrDefault(key)?.Container
-            ?? (former is { IsClone: true } ? null : _cutOff.GetValueOrDefault(key));
-        StoredContainer? stored = container is null ? null : ReadConfig(container.Id);
+        Reconnection? begun = _begun.ById.GetValueOrDefault(key);
+        CutOffContainer? container = begun?.Container ?? _cutOff.GetValueOrDefault(key);
+        StoredContainer? stored = container is null ? null : _processes.ReadConfig(_listed!.EngineRoot, container.Id);
         ConfiguredNetwork? present = stored?.Networks.FirstOrDefault(one => one.Name == container!.Network);
-        ConfiguredNetwork? settings = present ?? _begun.GetValueOrDefault(key)?.Settings;
-        if (stored is null || settings is null || (present is not null && !stored.Running))
+        ConfiguredNetwork? settings = begun?.Settings ?? present;
+        if (stored is null || settings is null || (present is not null && !stored.Running) || IsRemoved(settings))
         {
             End(key);
         }
-        else if (former is not null && IsFixed(settings))
+        else if (begun is null && _listed!.View.Rejoin == RejoinStage.Pending && IsFixed(settings))
         {
+            // Its address is taken, so it would be left without a network. Every listing brings it up again.
             Queue.Succeeded(key);
-            Queue.AddAt(key, Now + s_fixedAddressPoll);
         }
         else
         {
-            _begun[key] = new(container!, settings);
+            _begun.Put(key, new(container!, settings));
+            _begun.Save();
             Await(
                 ReconnectAsync(container!.Id, settings, isConnected: present is not null),
                 () => new Finished(key, Error: null),
                 failure => new Finished(key, failure.Message));
         }
     }
+
+    private bool IsRemoved(ConfiguredNetwork network) =>
+        _listed!.View is { IsSynced: true } view
+        && view.Nodes.ContainsKey(view.Self)
+        && view.Networks.Values.OpenByName(network.Name) is null;
 
     private static bool IsFixed(ConfiguredNetwork network) =>
         network.MacAddress.Length > 0 || network.ValuesOf("--ip").Any() || network.ValuesOf("--ip6").Any();
@@ -115,7 +125,7 @@ internal sealed class ReconnectActor : WorkQueueActor, IBlocks
 
     private void OnFinished(Finished step)
     {
-        Connection connection = _begun[step.Key];
+        Reconnection connection = _begun.ById[step.Key];
         (string name, string network) = (connection.Container.Name, connection.Container.Network);
         if (step.Error is null)
         {
@@ -126,7 +136,7 @@ internal sealed class ReconnectActor : WorkQueueActor, IBlocks
         else
         {
             _log.Warning("container {0}: connecting it to network {1} again: {2}", name, network, step.Error);
-            _begun[step.Key] = connection with { HasFailed = true };
+            _failed.Add(step.Key);
             Queue.Failed(step.Key, Now);
             Report();
         }
@@ -136,35 +146,34 @@ internal sealed class ReconnectActor : WorkQueueActor, IBlocks
 
     private void End(string key)
     {
-        _begun.Remove(key);
+        _begun.KeepOnly(other => other != key);
+        _failed.Remove(key);
         _cutOff.Remove(key);
         Queue.Succeeded(key);
         Report();
+        try
+        {
+            _begun.Save();
+        }
+        catch (StoreException failure)
+        {
+            Notify(failure);
+        }
     }
 
     private void Report() => _reporter.Report(
-        from one in _begun.Values
-        where one.HasFailed
+        from key in _failed
+        let one = _begun.ById[key]
         select DroppedNetworks.ToProblem(one.Container.Name, one.Settings));
 
-    private StoredContainer? ReadConfig(string id)
+    private static void Notify(Exception failure)
     {
-        try
-        {
-            return _processes.ReadConfig(_listed!.EngineRoot, id);
-        }
-        catch (IOException failure)
-        {
-            const string What = "a container's configuration could not be read";
-            Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", (What, failure.Message))));
-            return null;
-        }
+        const string What = "a container's network settings could not be read or saved";
+        Context.Parent.Tell(new Notice(DockerProblems.CheckFailed.Raise("", (What, failure.Message))));
     }
-
-    private sealed record Connection(CutOffContainer Container, ConfiguredNetwork Settings, bool HasFailed = false);
 
     private sealed record Finished(string Key, string? Error);
 }
 
 /// <summary>The containers that a listing has found cut off.</summary>
-internal sealed record CutOffListed(NodeId Self, string EngineRoot, ImmutableArray<CutOffContainer> Containers);
+internal sealed record CutOffListed(MeshView View, string EngineRoot, ImmutableArray<CutOffContainer> Containers);

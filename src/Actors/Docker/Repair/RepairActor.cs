@@ -1,7 +1,6 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol;
-using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker.Repair;
 
@@ -15,12 +14,11 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     /// <summary>An inspection usually fails only because a start is slow.</summary>
     private const int QuietFailures = 5;
 
-    /// <summary>After a rejoin, when no container has an address to get back.</summary>
+    /// <summary>For containers that have no address to get back.</summary>
     private const int StartsAtOnceMax = 8;
 
     private readonly IEngine _engine;
     private readonly IContainerProcesses _processes;
-    private readonly IDurableStore _store;
     private readonly BackOff _backOff;
     private readonly DroppedNetworks _dropped;
     private readonly FailedStarts _starts;
@@ -34,8 +32,12 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     private readonly Queue<EngineContainerDetails> _startable = [];
     private int _starting;
 
-    /// <summary>Usually 1, so that the plugin can tell which container requests its former address.</summary>
-    private int _startingMax;
+    /// <summary>The containers that have not run under this host's new id, and so have no former address.</summary>
+    private SortedSet<string> _withoutAddress = [];
+
+    /// <summary>So that the plugin can tell which container requests its former address.</summary>
+    private bool _isStartingAlone;
+    private MeshView? _view;
     private ContainerTable _containers = ContainerTable.Empty;
     private SortedSet<string> _inMesh = [];
 
@@ -50,12 +52,15 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     {
         _engine = engine;
         _processes = processes;
-        _store = store;
         _backOff = options.Again;
         _dropped = new(store, ReadConfig);
         _starts = new(store);
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ => { _description = null; });
+        Receive<EngineAway>(_ =>
+        {
+            _description = null;
+            _withoutAddress.Clear();
+        });
         Receive<EngineEvent>(OnEvent);
         Receive<ContainerTable>(OnContainers);
         Receive<ContainerConnecting>(_ => _description is not { HasFaultsOf29: true }, _ => { });
@@ -65,7 +70,6 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             OnContainers(_containers);
         });
         Receive<StaleReference[]>(OnStale);
-        Receive<Rejoined>(_ => RetryFailed());
         Receive<Inspected>(OnInspected);
         Receive<NotInspected>(OnNotInspected);
         Receive<Restored>(OnRestored);
@@ -99,6 +103,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         _inMesh = new(listed.Listing.MeshContainers.Select(one => one.Id).Concat(_dropped.Ids), StringComparer.Ordinal);
         string[] stopped = _starts.Follow(listed.Listing, _inMesh);
         Save(_starts.Save);
+        FollowRejoin(listed.View, stopped);
         OnContainers(listed.Containers);
         _connecting.Clear();
         IEnumerable<string> stale = _stale?.Select(one => one.ContainerId) ?? [];
@@ -120,6 +125,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             case EngineEventKind.ContainerStarted:
                 _starts.Forget(id);
                 _failures.Remove(id);
+                _withoutAddress.Remove(id);
                 Continue([.. _starts.Waiting, .. _dropped.Ids.Intersect([id])]);
                 break;
             case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
@@ -150,11 +156,20 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         }
     }
 
-    private void RetryFailed()
+    private void FollowRejoin(MeshView view, string[] stopped)
     {
-        Array.ForEach([.. _failures.Keys], Queue.Retry);
-        _failures.Clear();
-        Continue();
+        if (_view is null && view.HasNewId)
+        {
+            _withoutAddress = new(_starts.Waiting.Union(stopped), StringComparer.Ordinal);
+        }
+
+        if (view.HasRejoinedSince(_view))
+        {
+            Array.ForEach([.. _failures.Keys], Queue.Retry);
+            _failures.Clear();
+        }
+
+        _view = view;
     }
 
     private async Task<Inspected> InspectAsync(string id, ConfiguredNetwork[]? atRisk, Dependencies dependencies)
@@ -223,11 +238,6 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         {
             Save(_starts.Save);
             _startable.Enqueue(container);
-            if (_starting == 0)
-            {
-                _startingMax = _store.Read(Buckets.FormerSelf).Any() ? StartsAtOnceMax : 1;
-            }
-
             StartNext();
         }
     }
@@ -282,8 +292,9 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
 
     private void StartNext()
     {
-        while (_starting < _startingMax && _startable.TryDequeue(out EngineContainerDetails? next))
+        while (_startable.TryPeek(out EngineContainerDetails? next) && HasRoomFor(next.Id))
         {
+            _startable.Dequeue();
             if (!_starts.Has(next.Id))
             {
                 // A user has started it while it waited for its turn, and may have stopped it again.
@@ -292,12 +303,16 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             }
 
             _starting++;
+            _isStartingAlone = !_withoutAddress.Contains(next.Id);
             Await(
                 _engine.StartContainerAsync(next.Id, CancellationToken.None),
                 () => new Started(next, Error: null),
                 failure => new Started(next, failure.Message));
         }
     }
+
+    private bool HasRoomFor(string id) =>
+        _starting == 0 || (_starting < StartsAtOnceMax && !_isStartingAlone && _withoutAddress.Contains(id));
 
     private void OnStarted(Started step)
     {
@@ -386,6 +401,3 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
 
 /// <summary>A stopped container's reference to a network that has been created again under another id (R14).</summary>
 internal sealed record StaleReference(string ContainerId, string NetworkName, string FormerId, string PresentId);
-
-/// <summary>This host's former id has been removed, so containers that waited for its addresses can start.</summary>
-internal sealed record Rejoined;

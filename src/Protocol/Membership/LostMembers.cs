@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Membership;
 /// Retries dead members forever: all of them soon after start, then a random one each interval. This heals partitions, and lets nodes return in any order after a
 /// power cut. In a large mesh only a sample retries, or a host that stands still would find a probe of every member for each second.
 /// </summary>
-internal sealed class Rejoin(SwimContext context, Broadcaster broadcaster)
+internal sealed class LostMembers(SwimContext context, Broadcaster broadcaster)
 {
     private readonly Queue<NodeId> _toContact = new();
     private TimeSpan _nextAt;
