@@ -60,9 +60,10 @@ internal sealed record Failure(Plan Plan, Step[] Played, Finding[] Findings)
     private IEnumerable<Plan> SmallerPlans()
     {
         Plan played = Enumerable.Range(0, Plan.Incidents.Length + 1)
-            .Select(count => Plan with { Incidents = Plan.Incidents[..count], Import = null })
+            .Select(count => Plan with { Incidents = Plan.Incidents[..count], Import = null, Restore = null })
+            .Append(Plan with { Restore = null })
             .FirstOrDefault(plan => plan.Steps().Count >= Played.Length, Plan);
-        Incident[] last = played.Import is null ? [.. played.Incidents.TakeLast(1)] : [];
+        Incident[] last = played is { Import: null, Restore: null } ? [.. played.Incidents.TakeLast(1)] : [];
         Plan bare = played with { Upgraded = [], Incidents = last };
         Container[] named = [.. Plan.Containers.Where(one => one.Names.Intersect(Findings[0].Involved).Any())];
         Container[] related = [.. Plan.Containers.Where(one => named.Contains(one)

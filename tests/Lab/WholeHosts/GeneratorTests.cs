@@ -28,6 +28,11 @@ public sealed class GeneratorTests
     }
 
     [Fact]
+    public void The_seeds_of_a_release_restore_each_member_once_and_twice() => Assert.Equal(
+        2 * Topology.Members.Length,
+        Enumerable.Range(1, 100).Select(seed => Generator.Draw(seed).Restore).OfType<Restore>().Distinct().Count());
+
+    [Fact]
     public void The_seeds_of_CI_have_lists_on_and_beside_a_bridge_that_restrict_lookups()
     {
         Container[] listed =

@@ -9,6 +9,9 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
     /// <summary>The members' Docker runs with userns-remap.</summary>
     public bool IsRemapped { get; init; }
 
+    /// <summary>What comes last; null for nothing.</summary>
+    public Restore? Restore { get; init; }
+
     public List<Step> Steps()
     {
         World first = new(Containers);
@@ -27,6 +30,7 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
         }
 
         steps.AddRange(Import?.StepsIn(steps[^1].After) ?? []);
+        steps.AddRange(Restore?.StepsIn(steps[^1].After) ?? []);
         return steps;
     }
 

@@ -53,10 +53,13 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
             new(name, host, [network]) { Published = [new(new(port, "udp"), port)], Ingress = [ingress] };
     }
 
-    /// <summary>To take no more time, CI's import replaces the events that it or another one repeats.</summary>
+    /// <summary>
+    /// To take no more time, CI's import replaces the events that it or another one repeats, and CI has no restore.
+    /// </summary>
     internal static Plan PlanOf(int seed)
     {
         Plan plan = Generator.Draw(seed);
+        plan = SeedsOfCi.Contains(seed) ? plan with { Restore = null } : plan;
         IncidentKind[] repeated = [IncidentKind.KilledDaemon, IncidentKind.Connect, IncidentKind.StopAndStart];
         return seed != SeedWithImport ? plan : plan with
         {
