@@ -37,7 +37,9 @@ public sealed class DockerDirectoryTests : IAsyncLifetime
 
         await Lab("stop", LabHost.DockerDaemon);
         await Shell("""
-            mkdir -m 711 /var/lib/docker/moved; mv /var/lib/docker/200000.200000 /var/lib/docker/moved
+            cd /var/lib/docker
+            ! mountpoint -q 200000.200000 || umount -l 200000.200000
+            mkdir -m 711 moved; mv 200000.200000 moved
             sed -i 's#^{#{"data-root": "/var/lib/docker/moved",#' /etc/docker/daemon.json
             """);
         await Reboot();
