@@ -47,6 +47,9 @@ public sealed class PlanRunner : IAsyncLifetime
         {
             _isRemapped = plan.IsRemapped;
             _notices.Clear();
+
+            // Under userns-remap, the kernel refuses a rule for ingress replies: docs/guides/ingress.md.
+            _notices.UnionWith(Topology.Members.Where(_ => _isRemapped).Select(host => (host, "ingress-link-unused")));
             await _lab.InitializeAsync();
             _ = (await Run(Prepare)).Output;
         }
