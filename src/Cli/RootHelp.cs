@@ -13,7 +13,7 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
     private static readonly (string Task, string[] Commands)[] s_groups =
     [
         ("Set up a mesh", ["init", "join", "token", "node ls", "node rm", "leave", "rejoin"]),
-        ("Connect containers", ["network", "endpoint", "ingress", "edge", "policy", "client", "bridge", "address-space", "import"]),
+        ("Connect containers", ["network", "endpoint", "service", "ingress", "edge", "policy", "client", "bridge", "address-space", "import"]),
         ("Find out what is wrong", ["status", "doctor", "trace", "events", "top", "page", "webhook"]),
         ("Secure the mesh", ["encrypt", "key"]),
         ("Run this host's daemon", ["node", "config", "log-level", "confirm-machine", "reset"]),

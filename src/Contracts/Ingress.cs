@@ -20,6 +20,9 @@ public sealed record IngressRow(
 
     /// <summary>Why a port without a known fault could not be verified; null if it was.</summary>
     public string? Unverified { get; init; }
+
+    /// <summary>Why this host's clients get only one host's containers; null if they may get any.</summary>
+    public string? Reason { get; init; }
 }
 
 /// <summary>The recent TCP connections of an ingress port that this host has led to its own containers.</summary>

@@ -108,8 +108,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     /// <summary>A crash is forgotten once its service works again, so that a later stop raises no alarm.</summary>
     private void OnReview()
     {
-        HashSet<(string, string)> working = FailedServices.Working(_view!);
-        _crashed.RemoveAll(one => working.Contains((one.Network, NameComparer.Fold(one.Service))));
+        _crashed.RemoveAll(FailedServices.Recovered(_view!, _crashed).Contains);
         _crashed.RemoveAll(one => _containers?.ById.ContainsKey(one.Id) == false);
         Announce(_view!);
     }

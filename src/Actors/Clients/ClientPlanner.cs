@@ -6,10 +6,10 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Actors.Clients;
 
 /// <summary>Derives the plan and the DNS tables of this host's clients from the replica. A view costs only its changes, and little on a host without clients.</summary>
-internal sealed class ClientPlanner
+internal sealed class ClientPlanner(ActorSystem system)
 {
     private readonly OwnEndpoints _own = new();
-    private readonly NameTables _tables = new();
+    private readonly NameTables _tables = new(system);
     private readonly SortedSet<EndpointId> _endpoints = [];
 
     /// <summary>For each network with a client of this host: the addresses of its endpoints that are no container's.</summary>
@@ -44,6 +44,7 @@ internal sealed class ClientPlanner
             names[resolver] = new(alike.First().Endpoints.Select(own => _tables.Names(own.Network.Id)!))
             {
                 IsForClient = true,
+                OnAmbiguous = _tables.OnAmbiguous,
                 OnlyNames = NamesOf(alike.First()),
             };
             foreach (ClientView client in alike)
@@ -75,7 +76,7 @@ internal sealed class ClientPlanner
     private IEnumerable<ClientDestination> DestinationsOf(ClientView client) =>
         from rule in client.Record.Destinations
         from own in client.Endpoints
-        from container in Destinations.Matching(rule, _tables.Names(own.Network.Id)!)
+        from container in Destinations.Matching(rule, _tables.Names(own.Network.Id)!.Services, own.Endpoint.Owner)
         from address in own.Network.Record.AddressesOf(container.Address)
         select new ClientDestination(address, rule.Protocol.Length == 0 ? null : rule.Ports);
 

@@ -11,7 +11,7 @@ public sealed class ClientsActor : Reconciler<ClientsActor.Desired>
 
     private readonly IClientKernel _kernel;
     private readonly IActorRef _mesh;
-    private readonly ClientPlanner _planner = new();
+    private readonly ClientPlanner _planner = new(Context.System);
     private readonly List<Wait> _waiting = [];
     private Problem[] _unlinked = [];
 

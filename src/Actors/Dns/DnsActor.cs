@@ -25,7 +25,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private readonly ContainerLookups _lookups;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, Sandbox> _sandboxes = new(StringComparer.Ordinal);
-    private readonly NameTables _tables = new();
+    private readonly NameTables _tables = new(Context.System);
     private readonly DnsHealth _health = new();
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly RepairLog _dnsRepairs;
@@ -413,7 +413,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         sandbox.State = SandboxState.Starting;
         sandbox.ServedPlace = sandbox.Place;
         sandbox.Start = new CancellationTokenSource();
-        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _running), sandbox.Start.Token);
+        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _running, _containers), sandbox.Start.Token);
         Await(sandbox.Starting, server => new Started(path, server), cause => new StartFailed(path, cause));
     }
 
@@ -444,7 +444,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         if (sandbox.Server is { } server)
         {
-            NameTable table = _tables.Table(sandbox, _running);
+            NameTable table = _tables.Table(sandbox, _running, _containers);
             server.Publish(table);
             sandbox.VirtualIps = table.VirtualIps;
         }

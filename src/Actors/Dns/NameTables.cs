@@ -1,16 +1,20 @@
+using MeshNet.Actors.Docker.Local;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Dns;
 
 /// <summary>The DNS tables of this host's networks in the latest view. An unchanged network keeps its table.</summary>
-internal sealed class NameTables
+internal sealed class NameTables(ActorSystem system)
 {
     private readonly SortedDictionary<NetworkId, (NetworkView View, HostLabels Hosts, NetworkNames Names)> _networks = [];
     private MeshView? _view;
 
     /// <summary>Null until a table needs the labels of the last view's hosts.</summary>
     private HostLabels? _hosts;
+
+    /// <inheritdoc cref="NameTable.OnAmbiguous"/>
+    public Action<NetworkId, string> OnAmbiguous { get; } = new AmbiguousLookups(system).Note;
 
     /// <summary>False until the first view.</summary>
     public bool AreKnown => _view is not null;
@@ -54,7 +58,7 @@ internal sealed class NameTables
         && former.VirtualIps == now.VirtualIps && NetworkView.HaveSameServices(former, now);
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
-    public NameTable Table(Sandbox sandbox, RunningContainers running)
+    public NameTable Table(Sandbox sandbox, RunningContainers running, LocalContainers local)
     {
         ContainerDns container = sandbox.Container ?? ContainerDns.Pending;
         return new(
@@ -64,7 +68,10 @@ internal sealed class NameTables
             sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty)
         {
             Lookups = sandbox.Lookups,
-            Project = ProjectOf(sandbox),
+            OnAmbiguous = OnAmbiguous,
+
+            // At a boot, Docker's API answers only after the containers have started.
+            Project = ProjectOf(sandbox) ?? sandbox.Endpoints.Keys.Max(own => local.With(own)?.Labels?.Project),
             Own = [.. sandbox.Endpoints.Keys],
         };
     }

@@ -18,6 +18,10 @@ public static class ComposeJob
         return IsJob(container.Labels) && !endpoint.Aliases.Except(automatic).Any();
     }
 
+    /// <summary>Allow rules know a job by its service's name, which does not resolve to it.</summary>
+    public static string[] NamesAsSender(ImmutableSortedDictionary<string, string> labels) =>
+        IsJob(labels) && labels.TryGetValue(ContainerLabels.ComposeService, out string? service) ? [service] : [];
+
     /// <summary>Proxies route by their own labels and by Compose's, so a job shows only its marker.</summary>
     public static ImmutableSortedDictionary<string, string> ForProxies(
         ImmutableSortedDictionary<string, string> labels) =>

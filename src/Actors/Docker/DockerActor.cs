@@ -65,7 +65,7 @@ public sealed class DockerActor : WorkQueueActor
         _log = Context.GetLogger();
         _repair = Child("repair", () => new RepairActor(engine, processes, store, options));
         _reconnect = Child("reconnect", () => new ReconnectActor(engine, processes, store, options));
-        _references = Child("references", () => new ReferencesActor(processes, mesh.Mesh, _repair));
+        _references = Child("references", () => new ReferencesActor(processes, mesh.Mesh, _repair, options));
 
         // The child may start only after the first publication, and the repairer waits for its answer to that.
         Context.System.EventStream.Subscribe<InspectedContainers>(_references);

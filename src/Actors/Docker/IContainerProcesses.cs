@@ -69,11 +69,11 @@ public interface IContainerProcesses
     /// <summary>Whether a process exists. A container's is gone before the engine reports its exit.</summary>
     bool IsRunning(int process);
 
-    /// <summary>A process's first mount that is a directory on this host's disks. Null after its exit.</summary>
-    EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts);
+    /// <summary>A process's first mount that is a directory or file on this host's disks. Null after its exit.</summary>
+    EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts);
 
-    /// <summary>Whether a directory of the host exists.</summary>
-    bool HasDirectory(string path);
+    /// <summary>Whether a directory or file of the host exists.</summary>
+    bool HasPath(string path);
 
     /// <summary>Those of the TCP and UDP ports at which a process's network namespace serves other machines.</summary>
     /// <returns>Null if the process has exited.</returns>

@@ -1,5 +1,5 @@
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Driver;
 
@@ -13,9 +13,9 @@ internal sealed class LocalPorts
     private ImmutableSortedSet<EndpointId> _locals = [];
     private ImmutableSortedDictionary<EndpointId, OverlayLink> _claimed = ImmutableSortedDictionary<EndpointId, OverlayLink>.Empty;
 
-    /// <summary>The names used in rules, in lower case, and the index that resolves them. The index is kept only while there are any.</summary>
+    /// <summary>The names used in rules, in lower case, and the directory that resolves them. The directory is kept only while there are any.</summary>
     private ImmutableSortedSet<string> _named = [];
-    private NameIndex _names = NameIndex.ForPolicy;
+    private ServiceDirectory? _senders;
     private bool _hostFollowsLists;
 
     /// <summary>The local endpoints whose address and MAC are known.</summary>
@@ -35,6 +35,7 @@ internal sealed class LocalPorts
             && ReferenceEquals(locals, _locals)
             && ReferenceEquals(claimed, _claimed)
             && ReferenceEquals(network.Record, last.Record)
+            && (_named.IsEmpty || NetworkView.HaveSameServices(last, network))
             && !NetworkView.EndpointChanges(last, network).Any(Concerns);
         (_network, _locals, _claimed) = (network, locals, claimed);
         if (isSame)
@@ -47,8 +48,11 @@ internal sealed class LocalPorts
         [
             .. known.SelectMany(endpoint => endpoint.Record.Allow ?? []).Where(rule => rule.From.Length > 0).Select(rule => NameComparer.Fold(rule.From)),
         ];
-        _names = _named.IsEmpty ? NameIndex.ForPolicy : _names.Next(network.Endpoints);
-        NetworkPolicy policy = new(network, _names);
+
+        // A name may end in a project, which is no part of its endpoints' names.
+        _named = _named.Union(_named.Where(name => name.Contains('.')).Select(name => name[..name.LastIndexOf('.')]));
+        _senders = _named.IsEmpty ? null : _senders?.Next(network) ?? ServiceDirectory.OfSenders(network);
+        NetworkPolicy policy = new(network, _senders);
         Links =
         [
             .. from local in locals

@@ -17,7 +17,7 @@ public sealed class ExposeActor : Reconciler<ExposePlan>
 
     private readonly IExposeKernel _kernel;
     private readonly OwnEndpoints _own = new();
-    private readonly NameTables _tables = new();
+    private readonly NameTables _tables = new(Context.System);
     private readonly SortedSet<EndpointId> _hostEndpoints = [];
     private readonly List<IActorRef> _waiting = [];
 
@@ -65,7 +65,10 @@ public sealed class ExposeActor : Reconciler<ExposePlan>
 
         _tables.Update(View!);
         (NetworkId Network, Exposure? Exposure)[] all = [.. exposed.Select(own => (own.Network.Id, Plan(own.Network.Record, own.Endpoint)))];
-        NameTable names = new(all.Where(one => one.Exposure is not null).Select(one => _tables.Names(one.Network)!));
+        NameTable names = new(all.Where(one => one.Exposure is not null).Select(one => _tables.Names(one.Network)!))
+        {
+            OnAmbiguous = _tables.OnAmbiguous,
+        };
         _kernel.Publish(names);
         return new([.. all.Select(one => one.Exposure).OfType<Exposure>()], names.VirtualIps);
     }

@@ -69,6 +69,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
         {
             AreHostsSilent = used.All(member => member.Host != view.Self && IsSilent(member)),
             RulesError = RulesError,
+            Answer = IngressService.Answer([.. port.Route.Exclusion is null ? asking : port.Service.Members], view),
             Findings =
             [
                 .. from member in used
@@ -81,7 +82,7 @@ internal sealed class IngressDiagnosis(MeshView view, LocalBackends backends, Im
         IEnumerable<IngressMember> Used(IEnumerable<IngressMember> candidates, ValueArray<IngressTarget> targets)
         {
             bool isHere = targets.Any(target => target.IsHere);
-            return candidates
+            return IngressService.Eligible([.. candidates], view)
                 .Where(member => isHere ? backends.PlaceOf(member)?.Address is not null : member.Host != view.Self)
                 .GroupBy(member => (member.Endpoint.IsOnDeadHost, !member.IsHealthy, IsSilent(member)))
                 .OrderBy(group => group.Key)

@@ -1,5 +1,6 @@
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Ingress;
 
@@ -19,6 +20,9 @@ public sealed record IngressPortStatus(IngressService Service, IngressRoute Rout
 
     /// <inheritdoc cref="IIngressKernel.FindEarlierRules"/>
     public string? Doubt { get; init; }
+
+    /// <summary>Which of the service's containers this host's clients may use, and why.</summary>
+    public ServiceAnswer Answer { get; init; } = ServiceAnswer.None;
 
     /// <summary>All containers that get the connections are on hosts that do not respond.</summary>
     public bool AreHostsSilent { get; init; }

@@ -23,7 +23,7 @@ internal sealed class InboundRecorder(IPolicyCounters counters, ITimeProvider ti
     /// <summary>A new sender's packets can arrive before its names have.</summary>
     private static readonly TimeSpan s_namingTime = TimeSpan.FromSeconds(5);
 
-    private readonly List<(MacAddress From, ConnectionRecord Record)> _unnamed = [];
+    private readonly List<(MacAddress From, EndpointView Target, ConnectionRecord Record)> _unnamed = [];
 
     public NetworkView Network { get; set; } = network;
 
@@ -35,17 +35,18 @@ internal sealed class InboundRecorder(IPolicyCounters counters, ITimeProvider ti
             from count in counters.Take(Network.Id)
             join target in Network.Endpoints.Values.Where(one => one.Owner == self)
                 on count.LinkName equals OverlayLinks.NameOf(target.Id)
-            select (count.From, RecordOf(count, containers.With(target.Id)?.AsOwner ?? OwnerOf(target))));
+            select (count.From, target, RecordOf(count, containers.With(target.Id)?.AsOwner ?? OwnerOf(target))));
         if (_unnamed.Count == 0)
         {
             return [];
         }
 
         ILookup<MacAddress, EndpointView> byMac = Network.Endpoints.Values.ToLookup(one => one.Mac);
-        (MacAddress, ConnectionRecord)[] all = [.. _unnamed];
+        (MacAddress, EndpointView, ConnectionRecord)[] all = [.. _unnamed];
+        NetworkPolicy policy = new(Network);
         List<ConnectionRecord> named = [];
         _unnamed.Clear();
-        foreach ((MacAddress from, ConnectionRecord record) in all)
+        foreach ((MacAddress from, EndpointView target, ConnectionRecord record) in all)
         {
             EndpointView? sender = byMac[from].MinBy(one => one.HasExited);
             bool mayWait = !isFinal && _unnamed.Count < UnnamedMax && time.Now - record.Last < s_namingTime;
@@ -55,12 +56,12 @@ internal sealed class InboundRecorder(IPolicyCounters counters, ITimeProvider ti
             }
             else if (mayWait && sender is null or { Record.Health: EndpointHealth.Joining })
             {
-                _unnamed.Add((from, record));
+                _unnamed.Add((from, target, record));
             }
             else
             {
                 named.Add(sender is { Name.Length: > 0 }
-                    ? record with { Peer = sender.Name, Names = [WatchLabel.ServiceOf(sender)] }
+                    ? record with { Peer = sender.Name, Names = [policy.NameFor(sender, target)] }
                     : record);
             }
         }

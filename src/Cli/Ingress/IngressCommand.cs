@@ -15,10 +15,17 @@ public static class IngressCommand
         return new("ingress", "Show the service ports that labels publish") { listing };
     }
 
-    private static void Print(TextWriter output, IngressRow[] rows) => Table.Print(
-        output,
-        ["PORT", "SERVICE", "CONTAINERS", "ON THIS HOST"],
-        rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), StateOf(row) }));
+    private static void Print(TextWriter output, IngressRow[] rows)
+    {
+        Table.Print(
+            output,
+            ["PORT", "SERVICE", "CONTAINERS", "ON THIS HOST"],
+            rows.Select(row => new[] { row.Port, row.Service, string.Join(", ", row.Containers), StateOf(row) }));
+        foreach (IngressRow row in rows.Where(row => row is { Reason: not null, Error: "" }))
+        {
+            output.WriteLine(Printable.Of($"Port {row.Port} leads to one host only: {row.Reason}."));
+        }
+    }
 
     private static string StateOf(IngressRow row) => row switch
     {

@@ -2,6 +2,7 @@ using MeshNet.Contracts;
 using MeshNet.Diagnostics.Probes;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Daemon.Control;
 

@@ -77,7 +77,7 @@ public sealed class ConnectionProbe(
     {
         PortRange[] ruled =
         [
-            .. (pair.To.Record.Allow ?? []).Concat(Destinations.RulesFor(pair.From, pair.To) ?? [])
+            .. (pair.To.Record.Allow ?? []).Concat(Destinations.RulesFor(pair.Network, pair.From, pair.To) ?? [])
                 .Where(rule => rule.Protocol.Length > 0)
                 .OrderBy(rule => rule.Protocol != "tcp")
                 .Select(rule => rule.Ports),
@@ -103,7 +103,7 @@ public sealed class ConnectionProbe(
 
         IPAddress address = IPAddress.Parse(pair.Network.Record.TextOf(pair.To.Address));
         TraceConnection known = new($"{port}", IsAllowed(port));
-        if (!Destinations.Allow(pair.From, pair.To, port.Protocol, port.First))
+        if (!Destinations.Allow(pair.Network, pair.From, pair.To, port.Protocol, port.First))
         {
             known = known with { ClientLimit = Destinations.ToText(pair.From.Record.Client!.Destinations) };
         }

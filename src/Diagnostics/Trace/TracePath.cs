@@ -67,13 +67,13 @@ public sealed record TracePath(string Node, OverlayPlan Plan, string ContainerId
         HostPaths paths = new(view);
         VxlanRoute? path = to.Owner != view.Self && view.Nodes.ContainsKey(to.Owner) ? paths.To(to.Owner, network.IsEncrypted) : null;
         TraceStation peer = Endpoint(view, plan, names, to);
-        if (Destinations.RulesFor(from, to)?.Any() == false)
+        if (Destinations.RulesFor(network, from, to)?.Any() == false)
         {
             peer = peer with { ClientLimit = Destinations.ToText(from.Record.Client!.Destinations) };
         }
 
         // A dry run does not lift a client's limit.
-        bool refusesPings = isPolicyDryRun ? !Destinations.Allow(to, from, "", 0) : !policy.AllowsAll(to, from);
+        bool refusesPings = isPolicyDryRun ? !Destinations.Allow(network, to, from, "", 0) : !policy.AllowsAll(to, from);
         return new(view.Nodes[view.Self].Name, plan, from.Record.ContainerId, Link(from), Link(to), to.Owner)
         {
             ClientKey = from.Record.Client?.Key,

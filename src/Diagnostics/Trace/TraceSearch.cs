@@ -1,5 +1,6 @@
 using MeshNet.Contracts;
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Diagnostics.Trace;
 
@@ -66,28 +67,17 @@ public static class TraceSearch
         return all.Length == 1 ? all[0] : all[0] with { Replicas = [.. all.Select(ends => ends.To)] };
     }
 
-    /// <summary>DNS keeps a client with its own Compose project, and with one copy of the data (I20).</summary>
+    /// <summary>Keeps the containers that the name leads to for this client.</summary>
     private static (Found From, Found To)[] AsResolved(MeshView view, (Found From, Found To)[] pairs, string to)
     {
-        (NetworkView network, EndpointView client, _) = pairs[0].From;
-        string? project = ProjectOf(client);
-        bool isOwn = network.Uses.Any(use => use.Value.Services.Any(service => service.Project == project
-            && (service.Bridge.Length == 0 || use.Key == client.Owner)
-            && service.Names.Contains(to, NameComparer.Instance)));
-        (Found From, Found To)[] own = [.. pairs.Where(pair => !isOwn || ProjectOf(pair.To.Endpoint) == project)];
-        string suffix = $".{network.Record.Name}";
-        string name = to.EndsWith(suffix, StringComparison.OrdinalIgnoreCase) ? to[..^suffix.Length] : to;
-        NodeId? copy = DataCopies.HostFor(client.Owner, network, own.Select(pair => pair.To.Endpoint), name);
-        (Found From, Found To)[] resolved = [.. own.Where(pair => copy is null || pair.To.Endpoint.Owner == copy)];
-        string kept = copy is { } host
-            ? $"the copy of the data on {TracePair.NameOf(view, host)}"
-            : $"its own Compose project, {project}";
+        ServiceAnswer answer = pairs[0].From.LookUp(to).Answer;
+        (Found From, Found To)[] resolved =
+            [.. pairs.Where(pair => !answer.IsInUse || answer.Eligible.Contains(pair.To.Endpoint.Id))];
         return resolved.Length > 0 ? resolved : throw ControlException.Conflict(
-            $"for {pairs[0].From.Name}, '{to}' leads only to {kept}, which does not run on network "
-            + $"{network.Record.Name}: start it, or trace one of {List(pairs.Select(pair => pair.To))}",
+            $"for {pairs[0].From.Name}, '{to}' leads to no other running container on network "
+            + $"{pairs[0].From.Network.Record.Name}: {answer.Explain(view)}. "
+            + $"You can also trace one of {List(pairs.Select(pair => pair.To))}",
             RefusalCode.Missing);
-
-        static string? ProjectOf(EndpointView endpoint) => endpoint.Record.Labels.Find(ContainerLabels.ComposeProject);
     }
 
     private static (Found From, Found To)[] Pairs(Found[] starts, Found[] ends) =>
@@ -109,14 +99,16 @@ public static class TraceSearch
                where to == Ipv4.ToText(auxiliary.Address) || IsName(to, auxiliary.Name, network)
                select (network, auxiliary.Name, auxiliary.Address),
         ];
-        if (reserved.SelectMany(one => starts.Where(start => start.Network.Id == one.Network.Id), (one, start) => (one, start)).ToArray() is not [var (vip, client)])
+        if (reserved.SelectMany(one => starts.Where(start => start.Network.Id == one.Network.Id), (one, start) => (one, start)).ToArray() is not [var (vip, client)]
+            || client.Bypasses(to, vip.Address))
         {
             // The errors for a client that is ambiguous or on another network list the backends, which are found by name.
             return FindReplicas(view, starts, to)
                 ?? Find(view, from, reserved is [var only] ? $"{only.Name}.{only.Network.Record.Name}" : to).Show(view);
         }
 
-        ImmutableArray<uint> addresses = new NetworkNames(vip.Network).VirtualIps.FirstOrDefault(one => one.Address == vip.Address)?.Containers ?? [];
+        ImmutableArray<uint> addresses = new NetworkNames(vip.Network).VirtualIpsOf(client.AsClient)
+            .FirstOrDefault(one => one.Address == vip.Address)?.Containers ?? [];
         TraceEnds[] pairs =
         [
             .. from endpoint in vip.Network.Endpoints.Values
@@ -165,8 +157,20 @@ public static class TraceSearch
         Found[] all = [.. All(view)];
         Found[] called = [.. all.Where(found => found.IsCalled(text))];
         called = called.Length > 0 ? called : [.. all.Where(found => found.IsSharedWith(text))];
+        called = called.Length > 0 ? called : [.. all.Where(found => found.IsInProject(text))];
+        called = called.Length > 0 ? called : Covering(all, text);
         return called.Length > 0 || text.Length < IdDigitsMin ? called : [.. all.Where(found => found.HasId(text))];
     }
+
+    /// <summary>The containers with the longest alias such as <c>*.app.test</c> that covers a name.</summary>
+    private static Found[] Covering(Found[] all, string name) =>
+    [
+        .. (from found in all
+            from alias in NameIndex.AliasesOf(found.Endpoint.Record)
+            where alias is ['*', '.', _, ..] && name.EndsWith(alias[1..], StringComparison.OrdinalIgnoreCase)
+            group found by alias.Length)
+            .OrderByDescending(same => same.Key).Take(1).SelectMany(same => same),
+    ];
 
     private static IEnumerable<Found> All(MeshView view) => All(view, HostLabels.Of(view));
 
@@ -268,6 +272,25 @@ public static class TraceSearch
         public bool IsCalled(string text) =>
             Endpoint.Record.Aliases.Prepend(Endpoint.Name).Any(name => IsName(text, name, Network) || IsName(text, Hosts.Qualify(name, Endpoint.Owner), Network))
             || (AddressText.Address(text) is { } address && Network.Record.HolderOf(address) == Endpoint.Address);
+
+        public ServiceClient AsClient => ServiceClient.Of(Endpoint, Network);
+
+        public bool IsInProject(string text) => AsClient.Project is { Length: > 0 } project
+            && Endpoint.Record.Aliases.Any(name => IsName(text, $"{name}.{project}", Network));
+
+        /// <summary>What a name means to this container on this network.</summary>
+        public NameMatch LookUp(string text)
+        {
+            NetworkNames names = new(Network, hosts: Hosts);
+            string name = NameComparer.Fold(text);
+            return name.EndsWith($".{names.Name}", StringComparison.Ordinal) && !names.IsContainers(name)
+                ? names.Match(name[..^(names.Name.Length + 1)], AsClient with { Bridges = [] })
+                : names.Match(name, AsClient);
+        }
+
+        /// <summary>Whether the name is in use, but does not lead this container to that virtual IP.</summary>
+        public bool Bypasses(string text, uint virtualIp) => LookUp(text) is { Answer.IsInUse: true } match
+            && !match.Network.Answer(match, AsClient, asker: []).Addresses.Contains(virtualIp);
 
         /// <summary>A container that runs in another's network stack has that one's endpoints.</summary>
         public bool IsSharedWith(string text) =>

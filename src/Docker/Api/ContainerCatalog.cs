@@ -1,5 +1,5 @@
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Docker.Api;
 
@@ -42,8 +42,15 @@ internal sealed class ContainerCatalog
 
             if (!NetworkView.HaveSameServices(before, now))
             {
-                touched.UnionWith(_copies.Values.SelectMany(copies => copies.Values).SelectMany(ContainersOf));
+                touched.UnionWith(view.Choices.IsEmpty
+                    ? _copies.Values.SelectMany(copies => copies.Values).SelectMany(ContainersOf)
+                    : _endpoints.Keys);
             }
+        }
+
+        if (!ReferenceEquals(former?.Choices, view.Choices))
+        {
+            touched.UnionWith(_endpoints.Keys);
         }
 
         ImmutableSortedDictionary<string, MeshContainer> containers = Current?.Containers ?? ImmutableSortedDictionary.Create<string, MeshContainer>(StringComparer.Ordinal);
@@ -106,10 +113,30 @@ internal sealed class ContainerCatalog
         }
     }
 
-    private bool IsOtherCopy(MeshView view, NetworkView network, EndpointView endpoint) =>
-        DataCopies.ServiceOf(endpoint) is { } service
-        && DataCopies.HostFor(view.Self, network, _copies[(network.Id, service)].Values) is { } host
-        && host != endpoint.Owner;
+    /// <summary>A container with other labels than the copy in use is another site, and so is listed.</summary>
+    private bool IsOtherCopy(MeshView view, NetworkView network, EndpointView endpoint)
+    {
+        string? service = DataCopies.ServiceOf(endpoint);
+        if (service is null && network.Choices.IsEmpty)
+        {
+            return false;
+        }
+
+        IEnumerable<EndpointView> copies = service is null ? [endpoint] : _copies[(network.Id, service)].Values;
+        ServiceAnswer answer = ServiceRule.Among(network, view.Self, copies);
+        if (answer.Host is not { } host || answer.Eligible.Contains(endpoint.Id))
+        {
+            return false;
+        }
+
+        ulong[] known = [.. LabelsOn(host), .. LabelsOn(endpoint.Owner)];
+        return known.Distinct().Count() < 2;
+
+        IEnumerable<ulong> LabelsOn(NodeId owner) => (network.Uses.GetValueOrDefault(owner)?.Services ?? [])
+            .Where(one => one.Title == (service ?? answer.Service) && one.ProxyLabels != 0)
+            .Select(one => one.ProxyLabels)
+            .Take(1);
+    }
 
     private static IEnumerable<string> ContainersOf(EndpointView? endpoint) =>
         endpoint is null ? [] : EndpointUser.Of(endpoint).Select(user => user.ContainerId).Distinct(StringComparer.Ordinal);
@@ -140,7 +167,7 @@ internal sealed class ContainerCatalog
         string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
         StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
         ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode()
-            .Remove(ContainerLabels.Published)
+            .RemoveRange([ContainerLabels.Published, ContainerLabels.ProjectOnly])
             .SetItem(MeshContainer.HostLabel, hostName);
         EndpointHealth health = sharer?.Health ?? record.Health;
         if (health != health.ByDocker())

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MeshNet.Actors.Docker;
 using MeshNet.Linux.Host;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Docker.Engine;
 
@@ -70,13 +71,15 @@ public sealed partial class CgroupProcesses
     public bool IsRunning(int process) => NetworkOf(process.ToString(CultureInfo.InvariantCulture)).Length != 0;
 
     /// <summary>Reads the type from mountinfo first, because any call on an unreachable NFS mount would hang.</summary>
-    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts)
+    public EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts)
     {
         string directory = Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture));
         IEnumerable<Mount> mounted = Mount.Parse(Lines(Path.Combine(directory, "mountinfo")));
-        HashSet<string> onDisk = [.. mounted.Where(mount => mount.IsOnDisk).Select(mount => mount.Point)];
-        return mounts.FirstOrDefault(mount => onDisk.Contains(Path.TrimEndingDirectorySeparator(mount.Destination))
-            && Directory.Exists($"{directory}/root{mount.Destination}"));
+        HashSet<int> onDisk = [.. mounted.Where(mount => mount.IsOnDisk).Select(mount => mount.Id)];
+
+        // An anonymous volume ends with its container, so it does not stand for data that outlasts that.
+        return mounts.OrderBy(mount => DataPaths.IsAnonymous(mount.Source)).FirstOrDefault(
+            mount => Mount.FindIdOfData($"{directory}/root", mount.Destination) is { } id && onDisk.Contains(id));
     }
 
     /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>

@@ -68,10 +68,10 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
 
     public bool IsRunning(int process) => processes.IsRunning(process);
 
-    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts) =>
-        processes.FindLocalDirectory(process, mounts);
+    public EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts) =>
+        processes.FindLocalData(process, mounts);
 
-    public bool HasDirectory(string path) => Directory.Exists(path);
+    public bool HasPath(string path) => Path.Exists(path);
 
     public PortRange[]? FindListening(int process, PortRange[] ports)
     {

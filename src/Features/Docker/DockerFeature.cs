@@ -35,7 +35,6 @@ public static class DockerFeature
             [
                 ContainerProblems.NotInspected,
                 ContainerProblems.NotUpdated, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
-                ContainerProblems.DataSplit,
             ]))
     {
         Question = new("the Docker watcher", parts => parts.Of<DockerActor>(), new GetDockerStatus()),

@@ -3,6 +3,7 @@ using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Features.Ingress;
 
@@ -20,6 +21,7 @@ public static class IngressRows
         ErrorOf(port, view, problems))
     {
         Open = port.IsOpen,
+        Reason = port.Answer.Host is null ? null : port.Answer.Explain(view),
         Unverified = FindingOf(port, isCertain: false) ?? port.Doubt,
     });
 
@@ -50,6 +52,7 @@ public static class IngressRows
             { Route.Exclusion: { } exclusion } => Closed + exclusion,
             { Error.Length: > 0 } => port.Error,
             { RulesError: { } error } => $"lacks its firewall rules: {error}",
+            { Answer.IsWaiting: true } => $"fails: {port.Answer.Explain(view)}",
             { Route.Targets.IsEmpty: true } => "has no reachable container",
             _ when problems.FirstOrDefault(Blocks) is { } problem => problem.ToString(),
             { AreHostsSilent: true } => "has containers only on hosts that do not respond",

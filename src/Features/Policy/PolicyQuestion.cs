@@ -3,6 +3,7 @@ using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Policy;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Features.Policy;
 
@@ -51,9 +52,10 @@ public static class PolicyQuestion
             isOpen || rule is not null,
             rule is { } found ? $"{name} has the label {EngineNames.AllowLabel} with '{found}'"
                 : isOpen ? $"{name} allows all traffic"
-                : $"{Refusal(network, called, name)}{Unmatched(policy, called)}. To allow it, create {name} again with "
+                : $"{Refusal(network, called, name)}{Unmatched(policy, called)}{Meaning(view, policy, pair)}"
+                    + $". To allow it, create {name} again with "
                     + $"--label {ShellCommand.Quoted($"{EngineNames.AllowLabel}={string.Join(", ", Allowing())}")}");
-        if (!Destinations.Allow(caller, called, wanted.Protocol, wanted.First))
+        if (!Destinations.Allow(network, caller, called, wanted.Protocol, wanted.First))
         {
             string limits = Destinations.ToText(caller.Record.Client!.Destinations);
             string reason = $"client {answer.From} is limited to {limits}. To change that, remove it and add it again";
@@ -78,15 +80,23 @@ public static class PolicyQuestion
             : answer;
 
         AllowRule[] Allowing() =>
-            [.. called.Record.Allow ?? [], new(SenderName(caller), wanted.Protocol, wanted.First)];
+            [.. called.Record.Allow ?? [], new(SenderName(policy, pair), wanted.Protocol, wanted.First)];
     }
 
     /// <summary>A service's name also covers its other replicas, and outlasts this container.</summary>
-    private static string SenderName(EndpointView caller)
+    private static string SenderName(NetworkPolicy policy, TracePair pair)
     {
-        string service = WatchLabel.ServiceOf(caller);
-        return AllowLabel.CanName(service) ? service : TracePair.NameOf(caller);
+        string service = policy.NameFor(pair.From, pair.To);
+        return AllowLabel.CanName(service) ? service : TracePair.NameOf(pair.From);
     }
+
+    /// <summary>Says why a rule does not admit a sender that has the rule's name.</summary>
+    private static string Meaning(MeshView view, NetworkPolicy policy, TracePair pair) => (pair.To.Record.Allow ?? [])
+        .Where(rule => NameIndex.PolicyNamesOf(pair.From).Contains(rule.From, NameComparer.Instance))
+        .Select(rule => policy.Senders(rule.From, pair.To))
+        .Where(meant => !meant.Members.Contains(pair.From.Id))
+        .Select(meant => $" ({meant.Explain(view)})")
+        .FirstOrDefault("");
 
     /// <summary>A mistyped sender is a valid rule, because that container may yet start.</summary>
     private static string Unmatched(NetworkPolicy policy, EndpointView called) =>

@@ -103,9 +103,13 @@ internal static partial class LibcAdditions
     [LibraryImport(Library)]
     public static partial int nice(int increment);
 
-    /// <summary>For system calls without a libc wrapper. All that we use take three arguments.</summary>
+    /// <summary>For system calls without a libc wrapper that take three arguments.</summary>
     [LibraryImport(Library, SetLastError = true)]
     public static unsafe partial long syscall(long number, long first, void* second, long third);
+
+    /// <summary>For those that take four.</summary>
+    [LibraryImport(Library, SetLastError = true)]
+    public static unsafe partial long syscall(long number, long first, void* second, void* third, long fourth);
 
     /// <summary>"EEXIST" for 17; null for a number without a name. Must not be freed.</summary>
     [LibraryImport(Library)]

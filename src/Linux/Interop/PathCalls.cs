@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 using Tmds.Linux;
 
 namespace MeshNet.Linux.Interop;
@@ -11,6 +12,25 @@ internal static unsafe class PathCalls
         fixed (byte* bytes = Terminated(path))
         {
             return LibC.open(bytes, flags, mode);
+        }
+    }
+
+    /// <summary>Opens a path for its metadata as if <paramref name="root"/> were the root: openat2(2).</summary>
+    public static int OpenInRoot(string root, string path)
+    {
+        const long Openat2 = 437;
+        const ulong ResolveInRoot = 0x10;
+        int directory = Open(root, LibC.O_PATH | LibC.O_CLOEXEC);
+        if (directory < 0)
+        {
+            return directory;
+        }
+
+        using SafeFileHandle opened = new(directory, ownsHandle: true);
+        ulong* how = stackalloc ulong[] { (ulong)(LibC.O_PATH | LibC.O_CLOEXEC), 0, ResolveInRoot };
+        fixed (byte* bytes = Terminated(path))
+        {
+            return (int)LibcAdditions.syscall(Openat2, directory, bytes, how, 3 * sizeof(ulong));
         }
     }
 

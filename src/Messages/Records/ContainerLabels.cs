@@ -14,6 +14,17 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
 
     public const string ComposeProject = "com.docker.compose.project";
 
+    public const string ComposeService = "com.docker.compose.service";
+
+    /// <summary>A host copies this label, with commas between its names.</summary>
+    public const string Joins = "meshnet.service";
+
+    /// <summary>
+    /// A host adds this label with the name of a container's Compose service, unless <see cref="Joins"/> has it too.
+    /// That name then does not join the container with those of other projects.
+    /// </summary>
+    public const string ProjectOnly = "meshnet.project-only";
+
     /// <summary>
     /// A host adds this label for a container with an egress list. It has the entries that concern the network's own
     /// addresses, and the hosts that expose the network enforce them.

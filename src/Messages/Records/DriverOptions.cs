@@ -11,6 +11,9 @@ public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing,
     /// <summary>A container has no interface on a gateway bridge, and sends everything to the network's gateway.</summary>
     public bool SingleInterface { get; init; }
 
+    /// <summary>A name that the client's host has leads to that host's containers.</summary>
+    public bool OwnHostFirst { get; init; }
+
     /// <summary>Routed networks skip VXLAN too.</summary>
     public bool IsDirect => Mode != NetworkMode.Vxlan;
 
@@ -28,6 +31,7 @@ public sealed record DriverOptions(int Mtu, bool Multicast, bool AllowsSpoofing,
     {
         SharesNames = DriverOption.Names.In(options) == "shared",
         SingleInterface = DriverOption.SingleInterface.In(options) == "true",
+        OwnHostFirst = DriverOption.OwnHostFirst.In(options) == "true",
     };
 }
 
@@ -96,8 +100,16 @@ public sealed record DriverOption(string Name, string LongName, Func<string, str
         "`true` gives containers only `eth0`, as on Docker's bridge. With `false`, the default, outbound traffic and "
             + "ports use `eth1`.");
 
+    public static readonly DriverOption OwnHostFirst = new(
+        "own-host-first",
+        "meshnet.own-host-first",
+        Flag,
+        "true or false",
+        "`true` keeps a client with its own host's containers of a name, if that host has any. The import of a "
+            + "bridge sets it. Default: `false`.");
+
     public static readonly ImmutableArray<DriverOption> All =
-        [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names, Egress, SingleInterface];
+        [Mtu, Multicast, Spoofing, EndpointMode, Icc, Mode, Encrypted, Names, Egress, SingleInterface, OwnHostFirst];
 
     /// <summary>Names the invalid part of a value that has several.</summary>
     public Func<string, string?> FindError { get; private init; } = _ => null;

@@ -119,10 +119,20 @@ public sealed record EndpointRecord(
             Kind = reader.AtEnd ? EndpointKind.Container : (EndpointKind)reader.Byte(),
             Sharers = reader.AtEnd ? [] : StackSharer.ReadAll(ref reader),
         };
-        record = reader.AtEnd ? record : record with
+        if (!reader.AtEnd)
         {
-            Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)),
-            Client = reader.AtEnd ? null : ClientRecord.Read(ref reader),
+            record = record with { Ingress = record.Ingress.AddRange(ReadIngress(ref reader, hasHosts: true)) };
+        }
+
+        // A later version may append fields to a container's record.
+        if (reader.AtEnd || record.Kind != EndpointKind.Client)
+        {
+            return record;
+        }
+
+        record = record with
+        {
+            Client = ClientRecord.Read(ref reader),
             FormerAddresses = FormerAddress.ReadAll(ref reader),
         };
         return reader.AtEnd ? record : record with { Client = record.Client!.LimitedTo(ReadAllow(ref reader)) };

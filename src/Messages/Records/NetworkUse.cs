@@ -18,7 +18,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     public const int FixedMax = 4096;
 
     /// <limit of="Networks" beyond="the last ones in the alphabet do not keep their names while they are stopped">
-    /// Bytes in the names of one host's Compose services on a network
+    /// Bytes in the names of one host's services on a network
     /// </limit>
     public const int ServiceBytesMax = 16 * 1024;
 
@@ -30,7 +30,7 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
     /// <summary>The names for which they want a virtual IP, sorted and in lower case.</summary>
     public ValueArray<string> VirtualIps { get; init; } = [];
 
-    /// <summary>Their Compose services, sorted. A host of 0.6.0 neither writes nor reads them.</summary>
+    /// <summary>Their services, sorted, those of Compose first.</summary>
     public ValueArray<ListedService> Services { get; init; } = [];
 
     /// <summary>The id that this restored host had. The copies of data that it lists are now this host's.</summary>
@@ -75,9 +75,11 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
                 service.Write(writer);
             }
 
-            if (Replaces is { } former)
+            // No host has the id 0.
+            writer.Node(Replaces ?? default);
+            foreach (ListedService service in Services)
             {
-                writer.Node(former);
+                writer.Bytes(service.EncodeDetails());
             }
         }
 
@@ -101,6 +103,12 @@ public sealed record NetworkUse(ValueArray<string> Containers, bool More)
             services[index] = ListedService.Read(ref reader);
         }
 
-        return use with { Services = [.. services], Replaces = reader.AtEnd ? null : reader.Node() };
+        NodeId former = reader.AtEnd ? default : reader.Node();
+        for (int index = 0; index < services.Length && !reader.AtEnd; index++)
+        {
+            services[index] = services[index].WithDetails(reader.Bytes());
+        }
+
+        return use with { Services = [.. services], Replaces = former == default ? null : former };
     }
 }

@@ -44,6 +44,7 @@ public static class RecordCodec
         RecordKind.Listening => ListeningRecord.Decode(value),
         RecordKind.Attributes => AttributesRecord.Decode(value),
         RecordKind.Edge => EdgeRecord.Decode(value),
+        RecordKind.ServiceChoice => ServiceChoice.Decode(value),
         _ => null,
     };
 }

@@ -194,4 +194,7 @@ public enum RecordKind : byte
 
     /// <summary>The newest state of an edge that this host knows.</summary>
     Edge = 45,
+
+    /// <summary>The newest choice for a service that this host knows.</summary>
+    ServiceChoice = 46,
 }

@@ -12,6 +12,12 @@ public sealed record MeshView(
     ImmutableSortedDictionary<string, NetworkId> Bindings,
     ImmutableArray<Problem> Conflicts)
 {
+    public static readonly ImmutableSortedDictionary<string, ServiceChoice> NoChoices =
+        ImmutableSortedDictionary.Create<string, ServiceChoice>(NameComparer.Instance);
+
+    /// <summary>The operator's choices, by service. The same instance until one changes.</summary>
+    public ImmutableSortedDictionary<string, ServiceChoice> Choices { get; init; } = NoChoices;
+
     /// <summary>Since startup this daemon has fully synced with a peer, or it has none. Until then the view may be incomplete.</summary>
     public bool IsSynced { get; init; } = true;
 
@@ -106,6 +112,9 @@ public sealed record NetworkView(
     /// <summary>The containers that refer to it, running or not, by host (R13).</summary>
     public ImmutableSortedDictionary<NodeId, NetworkUse> Uses { get; init; } = ImmutableSortedDictionary<NodeId, NetworkUse>.Empty;
 
+    /// <inheritdoc cref="MeshView.Choices"/>
+    public ImmutableSortedDictionary<string, ServiceChoice> Choices { get; init; } = MeshView.NoChoices;
+
     /// <summary>The hosts with a container that refers to it.</summary>
     public IEnumerable<NodeId> Users => Uses.Where(use => use.Value.HasContainers).Select(use => use.Key);
 
@@ -121,9 +130,10 @@ public sealed record NetworkView(
         Record.Excluded.Concat(VirtualIps.Select(vip => (vip.Address, vip.Name)));
 
     public static bool HaveSameServices(NetworkView? former, NetworkView? now) =>
-        ReferenceEquals(former?.Uses, now?.Uses) || ServicesOf(former).SequenceEqual(ServicesOf(now));
+        ReferenceEquals(former?.Choices ?? MeshView.NoChoices, now?.Choices ?? MeshView.NoChoices)
+        && (ReferenceEquals(former?.Uses, now?.Uses) || ServicesOf(former).SequenceEqual(ServicesOf(now)));
 
-    /// <summary>Whether the Compose services of any network differ between two views.</summary>
+    /// <summary>Whether the services of any network, or the choices for them, differ between two views.</summary>
     public static bool HaveServicesChanged(MeshView? former, MeshView now) =>
         now.Networks.ChangedSince(former?.Networks).Any(id =>
             !HaveSameServices(former?.Networks.GetValueOrDefault(id), now.Networks.GetValueOrDefault(id)));

@@ -15,6 +15,7 @@ using MeshNet.Features.Import;
 using MeshNet.Features.Ingress;
 using MeshNet.Features.Paths;
 using MeshNet.Features.Policy;
+using MeshNet.Features.Services;
 using MeshNet.Features.Transit;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Reset;
@@ -33,6 +34,7 @@ public static class FeatureList
         GatewayFeature.Notices,
         DockerFeature.Containers,
         DnsFeature.Names,
+        ServicesFeature.Choices,
         HostSubnetsFeature.Routes,
         HostSubnetsFeature.Reserved,
         EdgesFeature.Tunnels,

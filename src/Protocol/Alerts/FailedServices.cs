@@ -1,5 +1,5 @@
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Alerts;
 
@@ -14,13 +14,16 @@ public static class FailedServices
 
     public static IEnumerable<Alert> In(MeshView view, MembershipView members)
     {
+        ILookup<string, ServiceDirectory> networks = DirectoriesOf(view);
         IEnumerable<Failure> crashed =
             from host in view.Nodes
             from one in CrashesOn(view, host.Key)
             let cause = $"{one.Name} on {host.Value.Name} has exited with code {one.ExitCode}"
-            select new Failure(one.Network, one.Service, cause, IsExplained: false);
+            from answer in Unserved(networks, host.Key, one)
+            select new Failure(one.Network, one.Service, answer, cause, IsExplained: false);
         IEnumerable<Failure> failing =
-            from network in view.Networks.Values
+            from services in networks.SelectMany(same => same)
+            let network = services.Network
             from one in network.Endpoints.Values
             where one.IsOnDeadHost || one.Record.Health == EndpointHealth.Unhealthy
             where IsServer(one.Record) && one.Record.Health != EndpointHealth.Stopping
@@ -29,33 +32,60 @@ public static class FailedServices
             let state = isRestored ? $"is on {host}, which was restored or copied"
                 : one.IsOnDeadHost ? $"is on {host}, which is unreachable"
                 : $"on {host} is unhealthy"
-            select new Failure(network.Record.Name, WatchLabel.ServiceOf(one), $"{one.Name} {state}", isRestored);
-        Failure[] all = [.. crashed, .. failing];
-        HashSet<(string, string)> working = all.Length == 0 ? [] : Working(view);
-        return from one in all
-               where !working.Contains((one.Network, NameComparer.Fold(one.Service)))
-               group one by $"service {one.Service} in network {one.Network} has no healthy container" into same
-               let text = $"{same.Key}: {Printable.List([.. same.Select(one => one.Cause).Distinct()])}"
+            let name = WatchLabel.ServiceOf(one)
+            from answer in Unserved(services, name, [ServiceClient.Of(one, network).Project])
+            select new Failure(network.Record.Name, name, answer, $"{one.Name} {state}", isRestored);
+        return from one in crashed.Concat(failing)
+               let service = one.Answer.Projects.IsEmpty ? one.Service : one.Answer.Service
+               group one by $"service {service} in network {one.Network} has no healthy container" into same
+               let answer = same.First().Answer
+               let reason = answer.Members.HasHealthy ? $"; {answer.Explain(view)}" : ""
+               let text = $"{same.Key}: {Printable.List([.. same.Select(one => one.Cause).Distinct()])}{reason}"
                select new Alert(same.Key, "", text) { IsExplained = same.All(one => one.IsExplained) };
 
         bool IsRestored(NodeId host) => view.RejoinedFrom(host) is not null
             || members.Members.GetValueOrDefault(host) is { IsQuarantined: true, Status: not MemberStatus.Dead };
     }
 
-    /// <summary>The names, by network, that lead to a working container.</summary>
-    public static HashSet<(string Network, string Name)> Working(MeshView view) =>
-    [
-        .. from network in view.Networks.Values
-           from one in network.Endpoints.Values
-           where !one.IsOnDeadHost && one.Record.Health.Rank() == Readiness.Ready
-           from name in NameIndex.NamesOf(one)
-           select (network.Record.Name, name),
-    ];
+    /// <summary>Those of this host's crashed containers whose service works again.</summary>
+    public static CrashedContainer[] Recovered(MeshView view, IEnumerable<CrashedContainer> crashes)
+    {
+        ILookup<string, ServiceDirectory> networks = DirectoriesOf(view);
+        return [.. crashes.Where(one => !Unserved(networks, view.Self, one).Any())];
+    }
 
     public static bool IsServer(EndpointRecord record) =>
         record is { Kind: EndpointKind.Container or EndpointKind.Replica, Name.Length: > 0 };
 
-    private sealed record Failure(string Network, string Service, string Cause, bool IsExplained);
+    private static ILookup<string, ServiceDirectory> DirectoriesOf(MeshView view) =>
+        view.Networks.Values.ToLookup(network => network.Record.Name, ServiceDirectory.Of);
+
+    /// <summary>A crashed container has no endpoint, so its project is one for which its host lists the name.</summary>
+    private static IEnumerable<ServiceAnswer> Unserved(
+        ILookup<string, ServiceDirectory> networks, NodeId host, CrashedContainer crashed) =>
+        from services in networks[crashed.Network]
+        let projects = (services.Network.Uses.GetValueOrDefault(host)?.Services ?? [])
+            .Where(one => one.Bridge.Length == 0 && one.Names.Contains(crashed.Service, NameComparer.Instance))
+            .Select(one => one.Project)
+        from answer in Unserved(services, crashed.Service, projects.DefaultIfEmpty(""))
+        select answer;
+
+    /// <summary>The answers for these projects' clients on a host without a copy, if nothing serves them.</summary>
+    private static IEnumerable<ServiceAnswer> Unserved(
+        ServiceDirectory services, string name, IEnumerable<string> projects) =>
+        from project in projects
+        let folded = NameComparer.Fold(name)
+        let answer = services.Resolve(new(Host: default, project), folded)
+        let serving = answer switch
+        {
+            { Reason: NameReason.Ambiguous } => services.Running[folded],
+            { Host: null } => answer.Members,
+            _ => answer.Eligible,
+        }
+        where !serving.HasHealthy
+        select answer;
+
+    private sealed record Failure(string Network, string Service, ServiceAnswer Answer, string Cause, bool IsExplained);
 }
 
 /// <summary>A container that has exited with an error, without a signal from Docker.</summary>

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Services;
+
 namespace MeshNet.Protocol.Dns;
 
 /// <summary>The DNS records visible to a sandbox: the containers of its networks. Immutable and thread-safe.</summary>
@@ -13,6 +15,7 @@ public sealed partial class NameTable
     private readonly ImmutableArray<NetworkNames> _networks;
     private readonly ImmutableSortedDictionary<NameText, string> _links;
     private readonly LocalNames _localNames;
+    private readonly ValueArray<string> _bridges;
 
     /// <summary>The networks are searched in the same order as Docker's bridges, whatever order the sandbox joined them in.</summary>
     /// <param name="links">Names that are known in this sandbox alone; of two links with one alias the last counts.</param>
@@ -20,6 +23,7 @@ public sealed partial class NameTable
     {
         Container = container ?? ContainerDns.Default;
         _localNames = localNames ?? LocalNames.Empty;
+        _bridges = [.. Container.LocalNetworks.Select(local => local.Name)];
         _networks = [.. networks.OrderBy(RankOf, NetworkRank.Order).ThenBy(network => network.Id)];
         _links = ImmutableSortedDictionary.Create<NameText, string>(NameText.Order)
             .SetItems((links ?? []).Select(link => KeyValuePair.Create((NameText)NameComparer.Fold(link.Alias), NameComparer.Fold(link.Name))));
@@ -32,6 +36,9 @@ public sealed partial class NameTable
 
     /// <summary>The container's own endpoints.</summary>
     public ImmutableArray<EndpointId> Own { get; init; } = [];
+
+    /// <summary>Told the network and the name when a query's name is ambiguous. Any thread may call it.</summary>
+    public Action<NetworkId, string>? OnAmbiguous { get; init; }
 
     /// <summary>Null if no egress list affects the container's lookups.</summary>
     public LookupRules? Lookups { get; init; }
@@ -67,7 +74,12 @@ public sealed partial class NameTable
     }
 
     /// <summary>The VIPs of the sandbox's networks.</summary>
-    public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIps)];
+    public ImmutableArray<VirtualIp> VirtualIps => [.. _networks.SelectMany(network => network.VirtualIpsOf(Client))];
+
+    private ServiceClient Client => OnMeshOnly with { Bridges = _bridges };
+
+    /// <summary>The client for a name that no bridge can have.</summary>
+    private ServiceClient OnMeshOnly => new(_networks is [var first, ..] ? first.Self : default, Project ?? "");
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
     public static NameTable Build(MeshView view, IEnumerable<NetworkId> networks) =>
@@ -94,33 +106,24 @@ public sealed partial class NameTable
             return question.Name.Span is Domain ? NameAnswer.NoData : NameAnswer.Unknown;
         }
 
-        if (IsProjects(question.Name))
+        if (Permitted(Locate(question.Name)) is { } exact)
         {
-            return FindInProject(question.Name, question.Type, service: null);
-        }
-
-        // An upstream AAAA would bypass the overlay. MX is empty as in Docker, so that mail goes to the container.
-        if (Locate(question.Name) is { } place)
-        {
-            return question.Type is DnsType.A || (question.Type is DnsType.Any && place.Network.Record.HasIpv4)
-                ? place.Network.Answer(place.Name, asker: Own.AsSpan())
-                : question.Type is DnsType.Aaaa or DnsType.Any
-                ? place.Network.AnswerIpv6(place.Name, asker: Own.AsSpan())
-                : NameAnswer.NoData with { MayBePublic = question.Type != DnsType.Mx && MayBePublic(question.Name) };
+            return Answer(exact, question);
         }
 
         bool isService = ServiceName.TryParse(question.Name, out ServiceName service);
-        if (isService && IsProjects(service.Host))
-        {
-            return FindInProject(service.Host, question.Type, service);
-        }
-
-        if (isService && Locate(service.Host) is { } host)
+        if (isService && Permitted(Locate(service.Host) ?? LocateWildcard(service.Host)) is { } host)
         {
             NameAnswer served = question.Type is DnsType.Srv or DnsType.Any
-                ? InDomainOf(question.Name, host.Network.Serving(host.Name, service, asker: Own.AsSpan()))
+                ? InDomainOf(question.Name, host.Network.Serving(host, service, Own.AsSpan()))
                 : NameAnswer.NoData;
-            return served with { MayBePublic = served.Kind == NameAnswerKind.NoData && MayBePublic(service.Host) };
+            bool isEmpty = served.Kind == NameAnswerKind.NoData;
+            return served with { MayBePublic = isEmpty && MayBePublic(service.Host, host) };
+        }
+
+        if (Permitted(LocateWildcard(question.Name)) is { } covered)
+        {
+            return Answer(covered, question);
         }
 
         return question.Name.Span is Domain ? NameAnswer.NoData
@@ -131,24 +134,38 @@ public sealed partial class NameTable
 
     private static bool IsInDomain(NameText name) => name.Span.EndsWith(Suffix, StringComparison.Ordinal);
 
-    /// <summary>True for an alias such as <c>mail.example.com</c>, but not for a form that MeshNet derives.</summary>
-    private bool MayBePublic(NameText name)
+    private static NameText WithoutDomain(NameText name) => IsInDomain(name) ? name[..^Suffix.Length] : name;
+
+    private NameAnswer Answer(NameMatch match, in DnsQuestion question)
     {
-        if (!name.Span.Contains('.') || IsInDomain(name))
+        if (match is { Answer.Reason: NameReason.OwnBridge, Form: NameForm.Plain }
+            && FindOnBridge(match.Name, question.Type) is { } local)
         {
-            return false;
+            return local;
         }
 
-        foreach (NetworkNames network in _networks)
+        if (match.Answer.Reason == NameReason.Ambiguous)
         {
-            if (network.IsContainers(name))
-            {
-                return true;
-            }
+            OnAmbiguous?.Invoke(match.Network.Id, match.Answer.Name);
         }
 
-        return _links.ContainsKey(name);
+        // An upstream AAAA would bypass the overlay. MX is empty as in Docker, so that mail goes to the container.
+        NetworkNames network = match.Network;
+        return question.Type switch
+        {
+            _ when !match.HasContainers => NameAnswer.NoSuchName,
+            DnsType.A => network.Answer(match, Client, Own.AsSpan()),
+            DnsType.Any when network.Record.HasIpv4 => network.Answer(match, Client, Own.AsSpan()),
+            DnsType.Aaaa or DnsType.Any => network.AnswerIpv6(match, Own.AsSpan()),
+            DnsType.Mx => NameAnswer.NoData,
+            _ => NameAnswer.NoData with { MayBePublic = MayBePublic(question.Name, match) },
+        };
     }
+
+    /// <summary>True for an alias such as <c>mail.example.com</c>, but not for a form that MeshNet derives.</summary>
+    private bool MayBePublic(NameText name, NameMatch match) => name.Span.Contains('.')
+        && !IsInDomain(name)
+        && (match.Answer.Name == name || match.Answer.Name.StartsWith('*') || _links.ContainsKey(name));
 
     /// <summary>A host resolves SRV targets only with the domain.</summary>
     private static NameAnswer InDomainOf(NameText asked, NameAnswer served) =>
@@ -175,67 +192,8 @@ public sealed partial class NameTable
         return ours ? NameAnswer.NoSuchName : NameAnswer.Unknown;
     }
 
-    private (NetworkNames Network, NameText Name)? Locate(NameText asked) =>
-        LocateAny(asked) is { } place && OnlyNames?.Contains(NetworkNames.Bare(place.Name).ToString()) != false
-            ? place
-            : null;
-
-    /// <summary>The whole name in every network, then <c>name.network</c>, then the forms with <c>nearest</c>, a host or the domain.</summary>
-    /// <returns>Null also for a name that Docker's resolver has to answer.</returns>
-    private (NetworkNames Network, NameText Name)? LocateAny(NameText asked)
-    {
-        NameText name = Linked(asked);
-        foreach (NetworkNames network in _networks)
-        {
-            if (network.HasPlain(name))
-            {
-                return IsLocal(name, before: network) ? null : (network, name);
-            }
-        }
-
-        if (IsLocal(name, before: null))
-        {
-            return null;
-        }
-
-        if (LocateInNetwork(IsInDomain(name) ? name[..^Suffix.Length] : name) is { } place)
-        {
-            return place;
-        }
-
-        // A client's search domain turns the short name web into web.meshnet.internal.
-        if (IsForClient && IsInDomain(name))
-        {
-            name = name[..^Suffix.Length];
-        }
-
-        foreach (NetworkNames network in _networks)
-        {
-            if (!network.Find(name).IsEmpty)
-            {
-                return (network, name);
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Splits <c>name.network</c> at each dot from the right, since both may hold dots.</summary>
-    private (NetworkNames Network, NameText Name)? LocateInNetwork(NameText name)
-    {
-        for (int dot = name.Span.LastIndexOf('.'); dot > 0; dot = name.Span[..dot].LastIndexOf('.'))
-        {
-            foreach (NetworkNames network in _networks)
-            {
-                if (network.Name == name[(dot + 1)..] && !network.Find(name[..dot]).IsEmpty)
-                {
-                    return (network, name[..dot]);
-                }
-            }
-        }
-
-        return null;
-    }
+    private NameMatch? Permitted(NameMatch? match) =>
+        match is { } found && OnlyNames?.Contains(found.Name.ToString()) == false ? null : match;
 
     /// <summary>Whether one of the container's local networks has the name and is searched before this mesh network.</summary>
     private bool IsLocal(NameText name, NetworkNames? before)

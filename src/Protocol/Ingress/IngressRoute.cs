@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Ingress;
 
@@ -57,15 +57,8 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
         };
 
         ValueArray<IngressTarget> Among(IEnumerable<IngressMember> asking) =>
-            Choose(service, OfOneCopy([.. asking], view), view, silent, places);
+            Choose(service, IngressService.Eligible([.. asking], view), view, silent, places);
     }
-
-    private static IngressMember[] OfOneCopy(IngressMember[] asking, MeshView view) =>
-        asking is [var first, ..]
-        && view.Networks.GetValueOrDefault(first.Network) is { } network
-        && DataCopies.HostFor(view.Self, network, asking.Select(member => member.Endpoint)) is { } host
-            ? [.. asking.Where(member => member.Host == host)]
-            : asking;
 
     /// <summary>
     /// Prefers local containers, which saves a hop, and then those of hosts on the same private network.
@@ -86,7 +79,7 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
             .. asking
                 .Where(member => member.Host == view.Self ? places.ContainsKey(member.Container.Id) : IsLinked(member.Host) || MayUsePortOf(member.Host))
                 .GroupBy(member => (
-                    member.Endpoint.IsOnDeadHost, member.Endpoint.Record.Health.Rank(),
+                    NamedEndpoints.RankOf(member.Endpoint),
                     IsSilent: silent.Contains(member.Host),
                     IsFar: member.Host != view.Self && !paths.IsNear(view.Self, member.Host)))
                 .MinBy(group => group.Key) ?? Enumerable.Empty<IngressMember>(),

@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Ingress;
 
@@ -21,6 +21,18 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
     /// <summary>A label may leave out a host's domain.</summary>
     public static bool IsNamed(NodeRecord host, string name) => HostNames.Matches(host.Name, name);
 
+    /// <summary>Which of some members this host's clients may use, and why.</summary>
+    public static ServiceAnswer Answer(IngressMember[] asking, MeshView view) =>
+        asking is [var first, ..] && view.Networks.GetValueOrDefault(first.Network) is { } network
+            ? ServiceRule.Among(network, view.Self, asking.Select(member => member.Endpoint))
+            : ServiceAnswer.None;
+
+    /// <summary>The members in the <see cref="Answer"/>.</summary>
+    public static IngressMember[] Eligible(IngressMember[] asking, MeshView view) =>
+        Answer(asking, view) is { Host: not null } kept
+            ? [.. asking.Where(member => kept.Eligible.Contains(member.Endpoint.Id))]
+            : asking;
+
     /// <summary>The containers to which this host may lead the visitors from its own tunnel to an edge.</summary>
     public IEnumerable<IngressMember> MembersFor(EdgeRecord edge, MeshView view) =>
         Members.Where(member => member.AsksFor(edge) && (member.Host == view.Self || TakesSecondHops(member, view)));
@@ -34,7 +46,7 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
             member.AsksFor(edge) || !Members.Any(other => other.Host == member.Host && other.AsksFor(edge)));
 
     /// <summary>
-    /// All ingress services of the mesh: a pure function of the replica (R10). Containers that share a name on a network are one service, and the first to claim a
+    /// All ingress services of the mesh: a pure function of the replica (R10). <see cref="ServiceRule"/> says which containers are one service, and the first to claim a
     /// port wins it.
     /// </summary>
     /// <param name="claimants">All endpoints that ask for ports; others may be among them.</param>
@@ -64,13 +76,11 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
             return [];
         }
 
-        HashSet<string> names = new(NameIndex.CalledBy(new(id, default, described)), NameComparer.Instance);
+        IEnumerable<EndpointView> others = (network?.Endpoints.Values ?? []).Where(one => !one.Record.Ingress.IsEmpty);
         IngressPort[] known =
         [
             .. described.Ingress,
-            .. (network?.Endpoints.Values ?? [])
-                .Where(other => !other.Record.Ingress.IsEmpty && NameIndex.CalledBy(other).Any(names.Contains))
-                .SelectMany(other => other.Record.Ingress),
+            .. ServiceRule.PeersOf(new(id, default, described), others).SelectMany(other => other.Record.Ingress),
         ];
         return [.. wanted.Select(port => port with
         {
@@ -105,8 +115,15 @@ public sealed record IngressService(string Protocol, ushort Port, ImmutableArray
 
     private static IngressService Of(string protocol, ushort port, IngressMember[] asked)
     {
-        HashSet<(NetworkId, string)> names = [.. asked.Where(asked[0].IsSameContainer).SelectMany(member => member.Names)];
-        IngressMember[] members = [.. asked.Where(member => member.Names.Any(names.Contains)).DistinctBy(member => member.Container)];
+        SortedSet<EndpointId> service =
+        [
+            .. from first in asked.Where(asked[0].IsSameContainer)
+               let others = asked.Where(one => one.Network == first.Network).Select(one => one.Endpoint)
+               from peer in ServiceRule.PeersOf(first.Endpoint, others)
+               select peer.Id,
+        ];
+        IngressMember[] members =
+            [.. asked.Where(member => service.Contains(member.Endpoint.Id)).DistinctBy(member => member.Container)];
         return new(
             protocol, port, [.. members], [.. asked.Where(one => !members.Any(one.IsSameContainer)).DistinctBy(one => one.Container)]);
     }
@@ -138,9 +155,6 @@ public sealed record IngressMember(NetworkId Network, EndpointView Endpoint, Ing
         string names = string.Join('+', hosts.OfType<NodeRecord>().Select(host => host.Name));
         return $"{Port.Ports.Numbers}:{Port.ContainerPorts}@{names}";
     }
-
-    /// <summary>Its names on its network.</summary>
-    internal IEnumerable<(NetworkId Network, string Name)> Names => NameIndex.CalledBy(Endpoint).Select(name => (Network, NameComparer.Fold(name)));
 
     internal string ServiceName =>
         Endpoint.Record.Aliases.FirstOrDefault(alias => alias != EndpointRecord.ShortId(Endpoint.Record.ContainerId)) ?? Endpoint.Name;

@@ -47,5 +47,5 @@ public sealed record HostStanding(HostPhase Phase, Problem? Problem = null)
 
     private static bool NeedsMember(IMeshRequest change) => change
         is RequestPool or RequestAddress or CreateNetwork or AttachContainer or ExposeNetwork or AddClient or RotateKey
-        or UpgradeTokens or AddEdge or RenewEdge;
+        or UpgradeTokens or AddEdge or RenewEdge or ChooseService;
 }

@@ -181,11 +181,11 @@ public sealed class LeaveService(MeshContext context, NetworkService networks, E
 
     /// <summary>
     /// Records kept after leaving: the floor (R8), the successor, accepted grant numbers, for donors with grants in
-    /// flight, its token, its virtual IPs, the edges, and its revocations (I15).
+    /// flight, its token, its virtual IPs, the edges, the choices for services, and its revocations (I15).
     /// </summary>
     private static bool Outlives(RecordKind kind) =>
         kind is RecordKind.Head or RecordKind.GrantTaken or RecordKind.Leaving or RecordKind.Admission
-            or RecordKind.ClientRevoked or RecordKind.VirtualIp or RecordKind.Edge;
+            or RecordKind.ClientRevoked or RecordKind.VirtualIp or RecordKind.Edge or RecordKind.ServiceChoice;
 
     /// <summary>Names the reachable node with the smallest id that stays; if none stays, the smallest of all.</summary>
     private void NameSuccessor() => Name(SmallestPeer(Stays) ?? SmallestPeer(_ => true));

@@ -26,6 +26,7 @@ internal sealed class MeshServices
         Encryption = new Encryption(context);
         Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption, Bindings, withheld);
         IpamOnlyNetworks = new IpamOnlyNetworks(context, Pools, Networks, Subnets);
+        Choices = new ChoiceService(context, Networks.Uses);
         Addresses = new AddressService(context, Pools, Networks, Bindings);
         VirtualIps = new VirtualIpService(context, Addresses);
         Ipv6Addresses = new Ipv6Addresses(context, Bindings);
@@ -55,6 +56,8 @@ internal sealed class MeshServices
     public NetworkService Networks { get; }
 
     public IpamOnlyNetworks IpamOnlyNetworks { get; }
+
+    public ChoiceService Choices { get; }
 
     public AddressService Addresses { get; }
 

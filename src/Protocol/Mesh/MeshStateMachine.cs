@@ -27,6 +27,7 @@ public sealed class MeshStateMachine
     private readonly IpamOnlyNetworks _ipamOnly;
     private readonly ClientService _clients;
     private readonly VirtualIpService _virtualIps;
+    private readonly ChoiceService _choices;
     private readonly NetworkService _networks;
     private readonly ClosingService _closing;
     private readonly LeaveService _leaving;
@@ -86,6 +87,7 @@ public sealed class MeshStateMachine
         _clients = services.Clients;
         _former = services.Former;
         _virtualIps = services.VirtualIps;
+        _choices = services.Choices;
         _networks = services.Networks;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
@@ -495,6 +497,7 @@ public sealed class MeshStateMachine
         if (MayAllocate && !IsAwaitingEcho && _context.Table.Nodes.ContainsKey(Self))
         {
             _context.Edges.Repeat();
+            _choices.Advance();
             _former.Advance();
         }
 

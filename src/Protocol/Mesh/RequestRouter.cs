@@ -132,7 +132,7 @@ internal sealed class RequestRouter(
             || (services.Bindings.OfPool(address.PoolId) is { } handle && services.Networks.Handles.IsPending(handle))
             || (address.Address is null && services.Pools.IsProvisional(address.PoolId)),
         RequestPool or CreateNetwork or AttachContainer or ExposeNetwork or AddClient when isAwaitingEcho() => true,
-        AddEdge or RenewEdge => isAwaitingEcho(),
+        AddEdge or RenewEdge or ChooseService => isAwaitingEcho(),
         AttachContainer container => !services.Endpoints.Has(container.Endpoint) && DraftFor(container) is not null,
         _ => WaitsBriefly(asked),
     };
@@ -199,6 +199,7 @@ internal sealed class RequestRouter(
             case AddClient client: services.Clients.Add(request, client); break;
             case RevokeClients clients: services.Clients.Revoke(request, clients); break;
             case IEdgeRequest edge: context.Edges.Request(request, edge, views.Current); break;
+            case ChooseService choice: services.Choices.Request(request, choice); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;
@@ -206,13 +207,18 @@ internal sealed class RequestRouter(
             case RotateKey rotation: services.Keys.Request(request, rotation); break;
             case GetJoinSecret secret: services.Keys.Request(request, secret); break;
             case ITokenRequest token: services.Keys.Tokens.Request(request, token); break;
-            case GetKeyReport: context.Outbox.Reply(request, services.Keys.Report()); break;
-            case GetEpoch: context.Outbox.Reply(request, services.Epochs.Report()); break;
-            case GetAddressSpace space: context.Outbox.Reply(request, AddressSpaceReporter.Report(context, space)); break;
-            case GetMeshView: context.Outbox.Reply(request, views.Current); break;
-            default: throw new ArgumentException($"no service handles a {asked.GetType().Name}", nameof(asked));
+            default: context.Outbox.Reply(request, Answer(asked)); break;
         }
     }
+
+    private object Answer(IMeshRequest asked) => asked switch
+    {
+        GetKeyReport => services.Keys.Report(),
+        GetEpoch => services.Epochs.Report(),
+        GetAddressSpace space => AddressSpaceReporter.Report(context, space),
+        GetMeshView => views.Current,
+        _ => throw new ArgumentException($"no service handles a {asked.GetType().Name}", nameof(asked)),
+    };
 
     private void Exchange(long request, AwaitPeers asked)
     {

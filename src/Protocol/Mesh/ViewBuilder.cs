@@ -58,6 +58,7 @@ internal sealed class ViewBuilder
                     Bridges = _context.Table.Bridges,
                     Attributes = _context.Table.Attributes,
                     Edges = revision.Edges,
+                    Choices = _context.Table.Choices.InForce,
                     Tunnels = _context.Table.Tunnels,
                     Paths = _context.Table.Paths,
                     Encryption = _context.Table.Encryption,
@@ -77,6 +78,7 @@ internal sealed class ViewBuilder
     public bool OnlyAddsHosts => _published is not null && _published.IsSynced == _isSynced() && ReferenceEquals(_published.Networks, _context.Table.Snapshot())
         && ReferenceEquals(_published.Bindings, _networks.Bindings)
         && ReferenceEquals(_published.Withheld, _networks.Withheld)
+        && ReferenceEquals(_published.Choices, _context.Table.Choices.InForce)
         && _published.Edges == _context.Edges.Live
         && !_context.Table.HasChangedPublishedHost;
 

@@ -19,6 +19,10 @@ internal sealed class NetworkState(NetworkId id)
 
     public ImmutableSortedDictionary<NodeId, NetworkUse> Uses { get; set; } = ImmutableSortedDictionary<NodeId, NetworkUse>.Empty;
 
+    /// <summary><see cref="Uses"/> without the removed services that the operator has forgotten.</summary>
+    public ImmutableSortedDictionary<NodeId, NetworkUse> UsesInView { get; set; } =
+        ImmutableSortedDictionary<NodeId, NetworkUse>.Empty;
+
     /// <summary>The multicast groups that containers listen to, by host.</summary>
     public ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>> Listening { get; set; } =
         ImmutableSortedDictionary<NodeId, ImmutableArray<MacAddress>>.Empty;

@@ -90,6 +90,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     /// <summary>The records of kind <see cref="RecordKind.ClientRevoked"/>, with their writers.</summary>
     public ImmutableSortedSet<(NodeId Revoker, RecordKey Key)> Revocations { get; private set; } = [];
 
+    public ChoiceTable Choices { get; } = new();
+
     /// <summary>The nodes that still hold their underlay address. The same instance until one changes.</summary>
     public ImmutableSortedDictionary<NodeId, NodeRecord> Located =>
         _located ??= sabotage == Sabotage.TwoNodesOneVtep ? _nodes : _nodes.RemoveRange(Displaced);
@@ -270,6 +272,9 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             case RecordKind.Listening:
                 ApplyListening(change);
                 break;
+            case RecordKind.ServiceChoice:
+                ApplyChoice(change);
+                break;
         }
     }
 
@@ -353,8 +358,20 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     {
         NetworkState state = State(change.Key.NetworkId);
         state.Uses = change.New is null ? state.Uses.Remove(change.Owner) : state.Uses.SetItem(change.Owner, NetworkUse.Decode(change.New));
+        state.UsesInView = Choices.WithoutForgotten(state.Uses);
         state.SelectVirtualIps();
         Mark(state.Id);
+    }
+
+    private void ApplyChoice(RecordChange change)
+    {
+        Lamport = Math.Max(Lamport, Choices.Apply(change).Lamport);
+        Revision++;
+        foreach (NetworkState state in _states.Values)
+        {
+            state.UsesInView = Choices.WithoutForgotten(state.Uses);
+            Mark(state.Id);
+        }
     }
 
     private void ApplyVirtualIp(RecordChange change)
@@ -444,7 +461,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             NetworkView view = new(id, state.Record, state.Owner, state.Closing, state.NameLoses, state.Endpoints.All)
             {
                 SubnetLoses = state.SubnetWinner is not null,
-                Uses = state.Uses,
+                Uses = state.UsesInView,
+                Choices = Choices.InForce,
                 VirtualIps = state.VirtualIps,
                 Listening = state.Listening,
             };

@@ -62,6 +62,19 @@ public sealed class OwnUses(MeshContext context)
         }
     }
 
+    /// <summary>Drops what this host remembers of a service's removed containers.</summary>
+    public void Forget(string service)
+    {
+        Removed.Forget(IsForgotten);
+        foreach (LogEntry entry in context.Journal.Log.OfKind(RecordKind.NetworkUse).ToArray())
+        {
+            NetworkUse own = Of(context, entry.Key.NetworkId);
+            Publish(entry.Key.NetworkId, own with { Services = own.Services.Items.RemoveAll(IsForgotten) });
+        }
+
+        bool IsForgotten(ListedService one) => one.IsRemoved && NameComparer.AreOne(one.Title, service);
+    }
+
     public void Advance()
     {
         foreach ((NetworkId network, TimeSpan until) in _claims)

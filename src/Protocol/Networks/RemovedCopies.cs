@@ -41,6 +41,15 @@ public sealed class RemovedCopies(MeshContext context)
         }
     }
 
+    public void Forget(Predicate<ListedService> isForgotten)
+    {
+        foreach ((string name, NetworkUse use) in _byName.Where(one => one.Value.Services.Any(isForgotten.Invoke)))
+        {
+            ImmutableArray<ListedService> kept = use.Services.Items.RemoveAll(isForgotten);
+            Store(name, kept.IsEmpty ? null : use with { Services = kept });
+        }
+    }
+
     private bool IsGone(string name) => context.Table.OpenByName(name) is null;
 
     private string? NameOf(NetworkId network) =>

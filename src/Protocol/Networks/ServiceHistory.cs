@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Services;
+
 namespace MeshNet.Protocol.Networks;
 
 /// <summary>
@@ -33,10 +35,11 @@ internal sealed class ServiceHistory(MeshContext context, NetworkView? network)
         HashSet<string> titles = [.. report.Services];
         IEnumerable<ListedService> removed =
             from service in former
-            where !titles.Contains(service.Title)
+            where service.Project.Length > 0 && !titles.Contains(service.Title)
             let wasOneOfSeveral = service.IsRemoved || IsOneOfSeveralCopies(service)
-            let isCopy = wasOneOfSeveral && !report.DeletedData.Contains(service.DataPath)
-            select service with { IsRemoved = true, DataPath = isCopy ? service.DataPath : "" };
+            let hasData = !report.DeletedData.Contains(service.DataPath) && !DataPaths.IsAnonymous(service.DataPath)
+            let dataPath = wasOneOfSeveral && hasData ? service.DataPath : ""
+            select service with { IsRemoved = true, Containers = 0, DataPath = dataPath };
         return Needed([.. present, .. removed]);
     }
 

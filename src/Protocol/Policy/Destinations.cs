@@ -1,4 +1,5 @@
 using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Policy;
 
@@ -38,14 +39,17 @@ public static class Destinations
         string name = rule.From.EndsWith(Suffix, StringComparison.Ordinal) ? rule.From[..^Suffix.Length] : rule.From;
         NetworkView? named = view.Networks.Values.Where(one => !one.Closing && IsIn(name, one))
             .MaxBy(one => one.Record.Name.Length);
-        if (networks.Any(network => Matching(rule, new(network)).Any()))
+        if (networks.Any(network => Matching(rule, ServiceDirectory.Of(network), view.Self).Any()))
         {
             return (rule, null);
         }
 
         string bare = $"{NetworkNames.Bare(named is null ? name : name[..^(named.Record.Name.Length + 1)])}";
+        ServiceAnswer? ambiguous = networks.Select(one => ServiceDirectory.Of(one).Resolve(new(view.Self), bare))
+            .FirstOrDefault(answer => answer.Reason == NameReason.Ambiguous);
         string? error = named switch
         {
+            _ when ambiguous is not null => ambiguous.Explain(view),
             null => null,
             _ when networks.All(own => own.Id != named.Id) =>
                 $"{rule.From} is in network {named.Record.Name}, which the client lacks: add it with --network",
@@ -61,23 +65,25 @@ public static class Destinations
     }
 
     /// <summary>A limited client's rules that name a container; null for any other sender.</summary>
-    public static IEnumerable<AllowRule>? RulesFor(EndpointView from, EndpointView to) =>
+    public static IEnumerable<AllowRule>? RulesFor(NetworkView network, EndpointView from, EndpointView to) =>
         from.Record.Client is { Destinations.IsEmpty: false } client
-            ? client.Destinations.Where(rule => NameIndex.NamesOf(to).Contains(rule.From))
+        && ServiceDirectory.Of(network) is var services
+            ? client.Destinations.Where(rule => Matching(rule, services, from.Owner).Any(one => one.Id == to.Id))
             : null;
 
     public static string ToText(ValueArray<AllowRule> rules) => string.Join(", ", rules.Select(ToText));
 
     private static string ToText(AllowRule rule) => $"{rule}"[AllowLabel.From.Length..];
 
-    /// <summary>The containers that have a rule's name, healthy or not.</summary>
-    public static IEnumerable<EndpointView> Matching(AllowRule rule, NetworkNames network) =>
-        network.AllNamed(rule.From).Where(one => one is { IsContainer: true, HasAddress: true });
+    /// <summary>The containers of the service that a rule's name means on the client's host, healthy or not.</summary>
+    public static IEnumerable<EndpointView> Matching(AllowRule rule, ServiceDirectory services, NodeId host) =>
+        services.Resolve(new(host), rule.From).Members.Endpoints
+            .Where(one => one is { IsContainer: true, HasAddress: true });
 
     /// <summary>False only for a limited client, and a container or port that is not among its destinations.</summary>
     /// <param name="protocol">Empty asks about all traffic, which pings require.</param>
-    public static bool Allow(EndpointView from, EndpointView to, string protocol, ushort port) =>
-        RulesFor(from, to)?.Any(rule => rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port)) ?? true;
+    public static bool Allow(NetworkView network, EndpointView from, EndpointView to, string protocol, ushort port) =>
+        RulesFor(network, from, to)?.Any(rule => rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port)) ?? true;
 
     /// <summary>A sentence that says what a new client can reach.</summary>
     public static string Describe(ClientView client)
@@ -97,10 +103,11 @@ public static class Destinations
                 + "client with an option such as --to 'photos tcp/80'.";
         }
 
-        NetworkNames[] names = [.. networks.Select(network => new NetworkNames(network))];
+        ServiceDirectory[] names = [.. networks.Select(ServiceDirectory.Of)];
+        NodeId host = client.Endpoints[0].Endpoint.Owner;
         string[] absent =
         [
-            .. rules.Where(rule => !names.Any(network => Matching(rule, network).Any()))
+            .. rules.Where(rule => !names.Any(network => Matching(rule, network, host).Any()))
                 .Select(rule => rule.From).Distinct(),
         ];
         string warning = absent.Length == 0

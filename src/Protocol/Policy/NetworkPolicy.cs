@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Policy;
 
@@ -9,17 +9,17 @@ namespace MeshNet.Protocol.Policy;
 public sealed class NetworkPolicy
 {
     private readonly bool _icc;
-    private readonly Lazy<NameIndex> _names;
+    private readonly ServiceDirectory _senders;
     private readonly NetworkView _network;
 
     /// <summary>Null if no container of the network has an egress list.</summary>
     private readonly Lazy<ExposedHostRules?> _hosts;
 
-    /// <param name="names">An earlier index of the same network, to reuse.</param>
-    public NetworkPolicy(NetworkView network, NameIndex? names = null)
+    /// <param name="senders">The network's <see cref="ServiceDirectory.OfSenders"/>, if the caller keeps one.</param>
+    public NetworkPolicy(NetworkView network, ServiceDirectory? senders = null)
     {
         _icc = !IsClosed(network.Record.Options, network.Record.Labels);
-        _names = new(() => (names ?? NameIndex.ForPolicy).Next(network.Endpoints));
+        _senders = senders ?? ServiceDirectory.OfSenders(network);
         _network = network;
         _hosts = new(() => new ExposedHostRules(network) is { AreNeeded: true } rules ? rules : null);
     }
@@ -54,7 +54,7 @@ public sealed class NetworkPolicy
     public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
-        { } rules => [.. rules.SelectMany(AllowEntries).Distinct().Order()],
+        { } rules => [.. rules.SelectMany(rule => AllowEntries(rule, endpoint)).Distinct().Order()],
         null when FollowsEgressLists(endpoint) => [.. EntriesOfHost(endpoint!).Distinct().Order()],
         null => _icc ? null : [],
     };
@@ -73,7 +73,7 @@ public sealed class NetworkPolicy
 
     /// <summary>Whether both the receiver's policy and a client's own limits let a connection pass.</summary>
     public bool Allows(EndpointView from, EndpointView to, string protocol, ushort port) =>
-        Destinations.Allow(from, to, protocol, port)
+        Destinations.Allow(_network, from, to, protocol, port)
         && (Of(to) is null || RuleFor(from, to, protocol, port) is not null);
 
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>
@@ -82,7 +82,7 @@ public sealed class NetworkPolicy
         foreach (AllowRule rule in FollowsEgressLists(to) ? _hosts.Value!.Between(from, to) : to.Record.Allow ?? [])
         {
             bool isPort = rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port);
-            if (isPort && (rule.From.Length == 0 || Named(rule).Any(named => named.Id == from.Id)))
+            if (isPort && (rule.From.Length == 0 || Senders(rule.From, to).Members.Contains(from.Id)))
             {
                 return rule;
             }
@@ -94,19 +94,31 @@ public sealed class NetworkPolicy
     /// <summary>The senders in an endpoint's rules that match no endpoint.</summary>
     public string[] AbsentSenders(EndpointView endpoint) =>
     [
-        .. (endpoint.Record.Allow ?? []).Where(rule => rule.From.Length > 0 && Named(rule).IsEmpty)
+        .. (endpoint.Record.Allow ?? [])
+            .Where(rule => rule.From.Length > 0 && Senders(rule.From, endpoint).Reason == NameReason.Unknown)
             .Select(rule => rule.From)
             .Distinct(),
     ];
+
+    /// <summary>What a sender's name means in a container's rules: the same as when that looks it up.</summary>
+    public ServiceAnswer Senders(string name, EndpointView receiver) =>
+        _senders.Resolve(ServiceClient.Of(receiver, _network), NameComparer.Fold(name));
+
+    /// <summary>The name by which a container's rules admit a sender, if possible with its replicas.</summary>
+    public string NameFor(EndpointView sender, EndpointView receiver)
+    {
+        string service = WatchLabel.ServiceOf(sender);
+        string[] names = [service, $"{service}.{ServiceClient.Of(sender, _network).Project}"];
+        return names.FirstOrDefault(name => Senders(name, receiver).Members.Contains(sender.Id), sender.Name);
+    }
 
     private IEnumerable<AllowEntry> EntriesOfHost(EndpointView host) =>
         from sender in _network.Endpoints.Values
         from rule in _hosts.Value!.Between(sender, host)
         select new AllowEntry(sender.Mac, rule.Protocol, rule.Port) { Further = rule.Further };
 
-    private IEnumerable<AllowEntry> AllowEntries(AllowRule rule) => rule.From.Length == 0
+    private IEnumerable<AllowEntry> AllowEntries(AllowRule rule, EndpointView receiver) => rule.From.Length == 0
         ? [new(MacAddress.Zero, rule.Protocol, rule.Port) { Further = rule.Further }]
-        : Named(rule).Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port) { Further = rule.Further });
-
-    private ImmutableArray<EndpointView> Named(AllowRule rule) => _names.Value[NameComparer.Fold(rule.From)].Endpoints;
+        : Senders(rule.From, receiver).Members.Endpoints
+            .Select(named => new AllowEntry(named.Mac, rule.Protocol, rule.Port) { Further = rule.Further });
 }

@@ -85,12 +85,12 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public bool IsRunning(int process) => _running.Contains(process);
 
-    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts) =>
+    public EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts) =>
         mounts.FirstOrDefault(mount => mount.Destination == "/local");
 
     public HashSet<string> Directories { get; } = [];
 
-    public bool HasDirectory(string path) => Directories.Contains(path);
+    public bool HasPath(string path) => Directories.Contains(path);
 
     /// <summary>The ports on which every container listens; null if sockets cannot be read.</summary>
     public int[]? Listening { get; set; }

@@ -95,7 +95,7 @@ public sealed class CostOfChangeTests
             Assert.False(_plan is not null && OverlayChange.Between(_plan, plan).IsEmpty);
             _plan = plan;
             _names = new(network, _names);
-            Assert.NotEmpty(_names.Find("test7"));
+            Assert.NotEmpty(_names.Match("test7", new(_view.Self)).Answer.Eligible.Addresses);
             _services.Follow(_view);
             Assert.True(last.Networks.IsEmpty || !ViewEvents.Between(last, _view).Any());
         }

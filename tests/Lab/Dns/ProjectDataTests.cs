@@ -36,7 +36,7 @@ public sealed class ProjectDataTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Node1.Docker("stop", own)).Output;
         await HasNoDatabase(Node1, app);
-        (await Node1.MeshNet("trace", app, "db:6379")).Complains("only to its own Compose project, shop");
+        (await Node1.MeshNet("trace", app, "db:6379")).Complains("own project");
         _ = (await Lab.Script("stop", ["1", LabHost.MeshNetDaemon])).Output;
         _ = (await Lab.Script("start", ["1", LabHost.MeshNetDaemon])).Output;
         await HasNoDatabase(Node1, app);
@@ -65,7 +65,7 @@ public sealed class ProjectDataTests(DockerLab lab) : LabTest(lab)
         _ = (await Node2.Docker("stop", store)).Output;
         await HasNoDatabase(Node2, app);
         await HasNoDatabase(Node3, "client");
-        (await Node3.MeshNet("trace", "client", "db:6379")).Complains($"only to the copy of the data on {Node2.Name}");
+        (await Node3.MeshNet("trace", "client", "db:6379")).Complains($"{Node2.Name} has the oldest copy");
 
         await Compose(Node2, "shop", "proxy", "down -v");
         await AllWritesReach(Node3, "client", Node1, store);

@@ -62,7 +62,8 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
             services:
               named: {<<: *idle, volumes: ["data:/data"], labels: {meshnet.separate-data: "MEANT"}}
               bound: {<<: *idle, volumes: ["/var/lib/docker/bound:/my data/"], labels: {meshnet.separate-data: "MEANT"}}
-              stateless: {<<: *idle, volumes: ["data:/data:ro", "/var/lib/docker/file:/file", "/tmp:/memory"]}
+              file: {<<: *idle, volumes: ["/var/lib/docker/file:/file"], labels: {meshnet.separate-data: "MEANT"}}
+              stateless: {<<: *idle, volumes: ["data:/data:ro", "/tmp:/memory", "/dev/null:/device"]}
             volumes: {data: {}}
             networks: {default: {driver: meshnet, ipam: {driver: meshnet}}}
             """;
@@ -70,9 +71,10 @@ public sealed class ReplicaTests(DockerLab lab) : LabTest(lab)
         await Up(Node2, meant: "false");
 
         (string status, _) = await Eventually.Becomes(
-            "a third host names both services", Status, text => text.Split("[compose-data-split]").Length == 3);
+            "a third host names the services", Status, text => text.Split("[compose-data-split]").Length == 4);
         Assert.Contains("shop/named has separate data on each of docker-node1, docker-node2", status);
         Assert.Contains("shop/bound has", status);
+        Assert.Contains("shop/file has", status);
 
         await Up(Node2, meant: "true");
 

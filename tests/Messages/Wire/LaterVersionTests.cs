@@ -33,6 +33,17 @@ public sealed class LaterVersionTests
     }
 
     [Fact]
+    public void Fields_appended_to_a_containers_record_do_not_make_it_a_client()
+    {
+        EndpointRecord record = new("web", 1, 2, MacAddress.Zero, 1, 1, "", [], EndpointHealth.None)
+        {
+            Ingress = [new("tcp", 80, 80, 3) { Hosts = "edge" }],
+        };
+
+        Assert.Equal(record, EndpointRecord.Decode([.. record.Encode(), .. Appended]));
+    }
+
+    [Fact]
     public void Every_kind_of_record_with_content_has_a_sample() => Assert.Equal(
         Enum.GetValues<RecordKind>().Except([RecordKind.Withdrawn, RecordKind.OrphansAdopted, RecordKind.ClientRevoked]), RecordSample.All.Select(sample => sample.Kind));
 

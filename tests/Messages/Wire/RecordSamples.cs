@@ -40,7 +40,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 Allow = [new("web", "tcp", 5432), new("backup", "", 0), AllowRule.Of("", new("udp", 5, 9))],
                 Ingress = [new("tcp", 80, 8080, 300), new("udp", 53, 53, 301) { Hosts = "edge1+edge2", Further = 9 }],
                 Sharers = [new(new string('d', 64), "app", EndpointHealth.Starting, [new("tcp", 81, 81)], default)],
-                Kind = EndpointKind.Replica,
+                Kind = EndpointKind.Client,
                 FormerAddresses = [new(IPAddress.Parse("10.1.0.9"), IPAddress.Parse("10.1.0.1"))],
                 Client = new(new(new byte[WireGuardKey.Length]), 7, DateTimeOffset.FromUnixTimeSeconds(2_000_000_000))
                 {
@@ -104,6 +104,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 [
                     new("shop", "db", "shop_default") { Aliases = ["sql"], Since = 2 },
                     new("shop", "files", "") { DataPath = "/srv/files", IsRemoved = true },
+                    new("", "web", "") { HasVirtualIp = true, Containers = 2, ProxyLabels = 5, Joins = ["web"] },
                 ]).Encode(),
             bytes => NetworkUse.Decode(bytes).Encode()),
         new(RecordKind.Listening, new ListeningRecord([new MacAddress([1, 0, 0x5e, 1, 2, 3])]).Encode(), bytes => ListeningRecord.Decode(bytes).Encode()),
@@ -144,5 +145,9 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
                 Hosts = [new(new(7), new(new byte[WireGuardKey.Length]), 3)],
             }.Encode(),
             bytes => EdgeRecord.Decode(bytes).Encode()),
+        new(
+            RecordKind.ServiceChoice,
+            new ServiceChoice("shop/db", 9, ServiceUse.Host) { Host = new(7), HostName = "b", ForgottenAt = 8 }.Encode(),
+            bytes => ServiceChoice.Decode(bytes).Encode()),
     ];
 }

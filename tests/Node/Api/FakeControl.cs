@@ -13,6 +13,7 @@ using MeshNet.Features.Expose;
 using MeshNet.Features.Import;
 using MeshNet.Features.Ingress;
 using MeshNet.Features.Policy;
+using MeshNet.Features.Services;
 using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Lifecycle.Procedures;
@@ -24,7 +25,7 @@ namespace MeshNet.Node.Tests.Api;
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
         IImports,
-        IMeshEdges, IWebhookTest,
+        IMeshEdges, IWebhookTest, IServiceControl,
         IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
@@ -131,6 +132,21 @@ internal sealed class FakeControl
         Task.FromResult(new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false));
 
     public T Service<T>() => (T)(object)this;
+
+    Task<ServiceRow[]> IServiceControl.ListAsync(CancellationToken cancellation) => Task.FromResult<ServiceRow[]>(
+        [new("shop/db", "shop", ["demo"], ["docker-node1"], 1, 2, ["5432/tcp"], ["5432/tcp"], "all")]);
+
+    async Task<ServiceInspection[]> IServiceControl.InspectAsync(string name, CancellationToken cancellation)
+    {
+        ServiceRow[] rows = await Service<IServiceControl>().ListAsync(cancellation);
+        ImmutableArray<ServiceContainer> running = [new("shop-db-1", "docker-node1", "ready")];
+        return [new(rows[0], running, [new("demo", "db", "", ["docker-node1"], running, "it is the only one")])];
+    }
+
+    Task<string> IServiceControl.UseAsync(ServiceChoiceRequest request, CancellationToken cancellation) =>
+        Record($"use {request.Host} for {request.Service}");
+
+    Task<string> IServiceControl.ForgetAsync(string name, CancellationToken cancellation) => Record($"forget {name}");
 
     Task<EdgeFile> IMeshEdges.AddAsync(EdgeRequest request, CancellationToken cancellation) =>
         Task.FromResult(new EdgeFile(request.Name, request.Address, 7951, "[Interface]", []));

@@ -70,6 +70,19 @@ public sealed class ContainerCatalogTests
         Follow(View([other]));
         Assert.Equal("db2", Assert.Single(_catalog.Current!.Containers.Values).Name);
 
+        // The own copy is stopped, and the other has the same labels for the proxy or not.
+        foreach ((ulong labels, int listed) in new[] { (1UL, 0), (2UL, 1) })
+        {
+            MeshView view = View([other]);
+            NetworkView front = view.Networks.Values.First();
+            front = front with { Uses = front.Uses.Add(own.Owner, UseWith(1)).Add(other.Owner, UseWith(labels)) };
+            Follow(view with { Networks = view.Networks.SetItem(front.Id, front) });
+            Assert.Equal(listed, _catalog.Current!.Containers.Count);
+        }
+
+        static NetworkUse UseWith(ulong labels) =>
+            NetworkUse.Of(["db"]).WithServices([new("a", "db", "") { ProxyLabels = labels }]);
+
         static EndpointView Copy(EndpointView endpoint, NodeId host) => endpoint with
         {
             Owner = host,

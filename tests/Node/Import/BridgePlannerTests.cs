@@ -245,6 +245,7 @@ public sealed class BridgePlannerTests
             [
                 "networks:", "  front:", "    driver: meshnet", "    ipam:", "      driver: meshnet",
                 "    driver_opts:",
+                "      own-host-first: \"true\"",
                 "      single-interface: \"true\"",
             ],
             conversion.Plan.ComposeLines.ToArray());

@@ -30,8 +30,8 @@ internal static partial class ProblemsReference
         "Trace" => TracePage,
         _ when type.Severity == Severity.Notice => NoticePage,
         "Host and mesh" or "Bootstrap" or "Keys" or "Daemon" => HostPage,
-        "Conflicts" or "Docker" or "DNS and virtual IPs" or "Ingress" or "Labels" or "Containers" or "Import" =>
-            ContainerPage,
+        "Conflicts" or "Docker" or "DNS and virtual IPs" or "Ingress" or "Labels" or "Containers" or "Import"
+            or "Services" => ContainerPage,
         _ => KernelPage,
     };
 

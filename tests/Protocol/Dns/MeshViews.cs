@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Protocol.Tests.Dns;
@@ -38,6 +39,10 @@ internal static class MeshViews
         };
         return new(new EndpointId(id), Self, record);
     }
+
+    /// <summary>The containers that a client without a project gets for a name.</summary>
+    public static ImmutableArray<uint> Find(this NetworkNames names, string name) =>
+        names.Match(name, new(names.Self)).Answer.Eligible.Addresses;
 
     public static uint Unit(string address)
     {

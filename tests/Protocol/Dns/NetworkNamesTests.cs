@@ -46,7 +46,7 @@ public sealed class NetworkNamesTests
     private static string Describe(NetworkNames names) => string.Join('\n',
     [
         .. s_names.Select(name => $"{name}: {string.Join(' ', names.Find(name))}"),
-        .. names.VirtualIps.Select(address => $"{address.Address}: {string.Join(' ', address.Containers)}"),
+        .. names.VirtualIpsOf(new(names.Self)).Select(address => $"{address.Address}: {string.Join(' ', address.Containers)}"),
         .. Enumerable.Range(0, 6).Select(last => $"{last}: {names.TryFindHolder(new(0x0A00_0000 + (uint)last, IsIpv6: false), out string name)} {name}"),
     ]);
 }

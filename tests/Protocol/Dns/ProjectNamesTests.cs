@@ -14,7 +14,11 @@ public sealed class ProjectNamesTests
     [InlineData("db", "1 3")]
     [InlineData("tasks.db", "1 3")]
     [InlineData("nearest.db", "1")]
-    [InlineData("db.proxy", "1 2 3")]
+    [InlineData("db.proxy", "1 3")]
+    [InlineData("db.wiki", "2")]
+    [InlineData("tasks.db.wiki", "2")]
+    [InlineData("db.wiki.proxy.meshnet.internal", "2")]
+    [InlineData("db.blog", "Unknown")]
     [InlineData("db.host2", "2")]
     public void The_own_project_comes_first_and_qualified_names_reach_the_other(string name, string hosts) =>
         Assert.Equal(hosts, Ask(Table(Proxy([Db(1, "shop"), Db(2, "wiki"), Db(3, "shop")])), name));
@@ -45,6 +49,67 @@ public sealed class ProjectNamesTests
         NetworkView proxy = Proxy([Db(rivalHost, "wiki")], (1, s_db with { Bridge = "shop_default" }));
 
         Assert.Equal(answer, Ask(Table(proxy, s_onBridge, LocalNames.Empty.With("db", "shop_default", 9))));
+    }
+
+    [Theory]
+    [InlineData(true, "Unknown")]
+    [InlineData(false, "NoSuchName")]
+    public void The_own_bridge_comes_before_the_same_project_on_another_host(bool isRunning, string answer)
+    {
+        NetworkView proxy = Proxy([Db(2, "shop")], (1, s_db with { Bridge = "shop_default" }));
+        LocalNames local = isRunning ? LocalNames.Empty.With("db", "shop_default", 9) : LocalNames.Empty;
+
+        Assert.Equal(answer, Ask(Table(proxy, s_onBridge, local)));
+    }
+
+    [Fact]
+    public void A_choice_comes_before_the_own_bridge()
+    {
+        NetworkView proxy = Proxy([Copy(1), Copy(2)], (1, s_db with { Bridge = "shop_default" })) with
+        {
+            Choices = MeshView.NoChoices.Add("shop/db", new("shop/db", 1, ServiceUse.Host) { Host = new(2) }),
+        };
+
+        Assert.Equal("2", Ask(Table(proxy, s_onBridge, LocalNames.Empty.With("db", "shop_default", 9))));
+    }
+
+    [Fact]
+    public void An_ambiguous_name_leads_nowhere_and_is_reported()
+    {
+        List<string> reported = [];
+        NameTable table = new([new(Proxy([Db(2, "shop"), Db(3, "wiki")]))])
+        {
+            OnAmbiguous = (_, name) => reported.Add(name),
+        };
+
+        Assert.Equal(("NoSuchName", "2"), (Ask(table), Ask(table, "db.shop")));
+        Assert.Equal(["db"], reported);
+    }
+
+    [Theory]
+    [InlineData("a.app.test", "1")]
+    [InlineData("a.b.app.test", "1")]
+    [InlineData("a.api.app.test", "2")]
+    [InlineData("a.app.test.proxy.meshnet.internal", "1")]
+    [InlineData("www.app.test", "3")]
+    [InlineData("stopped.app.test", "Unknown")]
+    [InlineData("app.test", "Unknown")]
+    [InlineData("a.myapp.test", "Unknown")]
+    public void A_wildcard_answers_the_names_below_it_that_no_container_has(string name, string answer)
+    {
+        string[] aliases = ["*.App.test", "*.api.app.test", "www.app.test"];
+        EndpointView[] endpoints =
+            [.. aliases.Select((alias, at) => Endpoint((uint)at, $"c{at}", $"10.0.0.{at + 1}", aliases: [alias]))];
+
+        Assert.Equal(answer, Ask(Table(Proxy(endpoints, (1, new("", "stopped.app.test", "")))), name));
+    }
+
+    [Fact]
+    public void Other_records_below_a_wildcard_still_come_from_public_DNS()
+    {
+        NameTable table = Table(Proxy([Endpoint(1, "proxy1", "10.0.0.1", aliases: ["*.app.test"])]));
+
+        Assert.True(table.Find(new("_acme-challenge.app.test", (DnsType)16, DnsClass.Internet)).MayBePublic);
     }
 
     [Fact]
@@ -79,8 +144,8 @@ public sealed class ProjectNamesTests
     }
 
     [Theory]
-    [InlineData(1, false, "Unknown")]
-    [InlineData(3, false, "Unknown")]
+    [InlineData(1, false, "NoSuchName")]
+    [InlineData(3, false, "NoSuchName")]
     [InlineData(1, true, "2")]
     public void No_other_copy_stands_in_for_a_stopped_one_without_the_label(uint client, bool isMeant, string answer)
     {
@@ -92,7 +157,7 @@ public sealed class ProjectNamesTests
 
     [Theory]
     [InlineData("primary", "2")]
-    [InlineData("c2", "Unknown")]
+    [InlineData("c2", "NoSuchName")]
     public void A_name_that_only_another_copy_has_leads_there_unless_Compose_made_it(string name, string answer)
     {
         EndpointView other = Copy(2);
@@ -115,6 +180,7 @@ public sealed class ProjectNamesTests
     {
         ContainerLabels labels = default;
         labels = project is null ? labels : labels.With(ComposeNames.ProjectLabel, project);
+        labels = project is null ? labels : labels.With(ContainerLabels.ProjectOnly, "db");
         labels = data is null ? labels : labels.With(ContainerLabels.LocalData, data);
         EndpointView endpoint = Endpoint(host, $"c{host}", $"10.0.0.{host}", aliases: ["db"]);
         return endpoint with { Owner = new(host), Record = endpoint.Record with { Labels = labels } };

@@ -10,10 +10,11 @@ public sealed class ReadinessTests
     [Theory]
     [InlineData(None, NotListening, "1", "1 2")]
     [InlineData(NotListening, NotListening, "1 2", "1 2")]
-    [InlineData(Healthy, Listening, "1", "1")]
+    [InlineData(Healthy, Listening, "1", "1 2")]
     [InlineData(Starting, Listening, "2", "1 2")]
-    [InlineData(Stopping, Starting, "2", "2")]
-    [InlineData(Stopping, NotListening, "2", "2")]
+    [InlineData(Healthy, Unhealthy, "1", "1 2")]
+    [InlineData(Stopping, Starting, "2", "1 2")]
+    [InlineData(Stopping, NotListening, "2", "1 2")]
     [InlineData(Stopping, Exited, "1", "1")]
     public void A_name_prefers_who_listens(EndpointHealth first, EndpointHealth second, string client, string peer)
     {

@@ -23,4 +23,19 @@ public sealed class ComposeNamesTests
         Assert.Equal(expected, ComposeNames.IsGenerated(name, labels));
         Assert.False(ComposeNames.IsGenerated(name, new Dictionary<string, string>()));
     }
+
+    [Theory]
+    [InlineData("shop-web-pre_start-0", true)]
+    [InlineData("shop-web-post_start-0", false)]
+    public void A_hooks_name_is_generated_too(string name, bool expected)
+    {
+        Dictionary<string, string> labels = new()
+        {
+            ["com.docker.compose.project"] = "shop",
+            ["com.docker.compose.service"] = "web",
+            ["com.docker.compose.hook"] = "pre_start",
+        };
+
+        Assert.Equal(expected, ComposeNames.IsGenerated(name, labels));
+    }
 }

@@ -51,7 +51,7 @@ public sealed class VirtualIpServiceTests
         _cluster.Pass(s_settle);
 
         Assert.All([1, 2], host => Assert.Equal(Resolve(0), Resolve(host)));
-        Assert.Equal(both.Order(), Names(1).VirtualIps.Select(vip => vip.Address));
+        Assert.Equal(both.Order(), new NameTable([Names(1)]).VirtualIps.Select(vip => vip.Address));
         AssertOnlyTheseAreSetAside(both, 0, 1, 2);
     }
 
@@ -218,5 +218,6 @@ public sealed class VirtualIpServiceTests
 
     private NetworkNames Names(int host) => new(Network(host));
 
-    private uint Resolve(int host) => Assert.Single(Names(host).Answer("web").Addresses);
+    private uint Resolve(int host) =>
+        Assert.Single(new NameTable([Names(host)]).Find(new("web", DnsType.A, DnsClass.Internet)).Addresses);
 }

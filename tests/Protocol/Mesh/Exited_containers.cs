@@ -1,5 +1,6 @@
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Tests.Dns;
 
 namespace MeshNet.Protocol.Tests.Mesh;
 

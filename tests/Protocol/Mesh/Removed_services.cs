@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Tests.Mesh;
 
@@ -162,12 +162,98 @@ public sealed class Removed_services
         Assert.Equal(hosts, string.Join(' ', order));
     }
 
+    [Fact]
+    public void An_anonymous_volume_ends_with_its_container()
+    {
+        ListedService cached = s_db with { DataPath = $"/var/lib/docker/volumes/{new string('a', 64)}/_data" };
+        Report(0, s_app, cached);
+        Report(1, cached);
+
+        Report(0, s_app);
+
+        Assert.Equal(1, CopyFor(client: 0, running: 1));
+    }
+
+    [Fact]
+    public void A_removed_copy_is_forgotten_while_its_host_is_off_and_only_once()
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+        Report(0);
+        _cluster.Stop(0);
+
+        ServiceChosen chosen = Choose(2, new(s_db.Title, ServiceUse.Undecided));
+
+        Assert.Equal([Id(0)], chosen.Unaware.AsEnumerable());
+        Assert.Equal(1, CopyFor(client: 2, running: 1));
+
+        _cluster.Start(Id(0));
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        Assert.DoesNotContain(Id(0), Demo.Uses.Keys);
+
+        Report(0, s_app, s_db);
+        Report(0, s_app);
+        Assert.Equal(0, CopyFor(client: 0, running: 1));
+    }
+
+    [Fact]
+    public void A_choice_outlives_its_author_a_restart_and_down_and_the_latest_wins()
+    {
+        Report(0, s_db);
+        Report(1, s_db);
+        Assert.Empty(Choose(0, new(s_db.Title, ServiceUse.All)).Unaware);
+        Assert.Empty(Choose(1, new(s_db.Title, ServiceUse.Host, Id(1))).Unaware);
+        Report(1);
+        Report(1, s_db);
+
+        _cluster.Stop(1);
+        _cluster.Stop(2);
+        _cluster.Start(Id(2));
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(1, CopyFor(client: 0, running: 0));
+        Assert.NotNull(_cluster.Machine(2).Replicas.Own.Value(ServiceChoice.KeyOf(s_db.Title)));
+    }
+
+    [Fact]
+    public void Choices_from_both_sides_of_a_partition_end_as_one()
+    {
+        _cluster.CutBetween([0], [1, 2]);
+        Choose(0, new(s_db.Title, ServiceUse.Host, Id(0)));
+        Choose(1, new(s_db.Title, ServiceUse.Host, Id(1)));
+
+        _cluster.Heal();
+        _cluster.Pass(TimeSpan.FromSeconds(30));
+
+        Assert.Single(Enumerable.Range(0, 3).Select(one => _cluster.Machine(one).View.Choices[s_db.Title]).Distinct());
+    }
+
+    [Fact]
+    public void A_restored_host_has_the_clients_that_were_sent_to_its_former_id()
+    {
+        Choose(1, new(s_db.Title, ServiceUse.Host, Id(0)));
+        MemoryStore disk = _cluster.Copy(2);
+        disk.Commit([new FormerSelf(Id(0), Id(2), IsClone: false, []) { IsInPlace = true }.ToRow()]);
+
+        _cluster.StartFrom(Id(2), disk);
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(Id(2), _cluster.Machine(1).View.Choices[s_db.Title].Host);
+    }
+
+    private ServiceChosen Choose(int host, ChooseService choice)
+    {
+        long request = _cluster.Send(host, choice);
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+        return Assert.IsType<ServiceChosen>(_cluster.Answer(request));
+    }
+
     private NodeId Id(int host) => _cluster.Nodes[host];
 
     /// <summary>The host whose copy a client may use while that of one host runs.</summary>
     private int CopyFor(int client, int running)
     {
-        NodeId host = DataCopies.HostFor(Id(client), Demo, [Running(running)], "db") ?? Id(running);
+        NodeId host = ServiceRule.Among(Demo, Id(client), [Running(running)]).Host ?? Id(running);
         return _cluster.Nodes.IndexOf(host);
     }
 

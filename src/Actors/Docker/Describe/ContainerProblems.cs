@@ -55,24 +55,6 @@ public static class ContainerProblems
         Help = "Labels that match `docker-api.label-prefixes` are copied to every host, and shown to every container that mounts the mesh's Docker API.",
     };
 
-    public static readonly ProblemType<(string service, string hosts)> DataSplit = new(
-        "compose-data-split",
-        Severity.Warning,
-        "the Compose service {service} has separate data on each of {hosts}. Each of those hosts uses only its own "
-            + "copy, and all other hosts use the first one named",
-        Remedy.Steps(
-            "start the copy that you want to keep. On the other hosts, remove the service's containers, and remove "
-            + "its volume or rename its directory. If the copies are meant, give the service the label "
-            + "meshnet.separate-data=true"))
-    {
-        Delay = TimeSpan.FromSeconds(3),
-        Help = "A writable volume or bind-mounted directory counts unless it is in memory or on a known network file "
-            + "system, such as NFS. A stopped "
-            + "container counts too, and so does one on a dead host until `meshnet node rm`. A copy without a "
-            + "container counts if it is the oldest, or if its host has other containers on the network. The label "
-            + "lets clients use all replicas.",
-    };
-
     public static readonly ProblemType<string> NotUpdated = new(
         "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", Remedy.Inspect("meshnet endpoint ls"))
     {

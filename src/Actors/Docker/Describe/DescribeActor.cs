@@ -2,9 +2,9 @@ using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
-using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Docker.Describe;
 
@@ -23,7 +23,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private readonly SharedStacks _stacks = new();
     private readonly StopDrain _drain;
     private readonly ListenWatch _listening;
-    private readonly SplitData _splitData = new(new(Context.System));
     private readonly ProblemReporter _reporter = new(Context.System);
     private readonly SortedDictionary<string, Problem[]> _problems = new(StringComparer.Ordinal);
     private InspectedContainers _inspected = InspectedContainers.None;
@@ -71,7 +70,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     {
         _signals?.Dispose();
         _reporter.Clear();
-        _splitData.Clear();
     }
 
     private void OnInspected(InspectedContainers inspected)
@@ -166,7 +164,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private void See(MeshView view)
     {
         _view = view;
-        _splitData.Follow(view);
         ImmutableArray<EndpointView> before = _stacks.WasUsed ? [.. _own.All.Select(own => own.Endpoint)] : [];
         foreach (string container in _own.Follow(view).Select(endpoint => endpoint.Record.ContainerId).Distinct())
         {
@@ -293,7 +290,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         IEnumerable<EndpointView> own = _own.All.Select(one => one.Endpoint);
         string? stackOwner = sharesStack ? SharedStacks.OwnerOf(details.NetworkMode, own) : null;
         Report(details.Id, DetailsChecks.Of(details, labels, stackOwner, _inspected.Engine, _view!));
-        ContainerLabels marked = isOnMesh ? SplitData.Mark(labels.Replicated, details, _processes) : default;
+        ContainerLabels marked = isOnMesh ? ServiceLabels.Mark(labels.Replicated, details, _processes) : default;
         DescribeEndpoint[] changes =
             [.. EndpointDescription.Of(
                 details, [.. ports.Take(ExposedPorts.RangesMax)], ingress?.Ports ?? [], marked, _view!)];

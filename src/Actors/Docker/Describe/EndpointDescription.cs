@@ -23,6 +23,7 @@ public static class EndpointDescription
         LabelRequest? label = LabelRequest.Read(EngineNames.NoneMode, container.Labels);
         labels = WithSettings(labels, container, label);
         string[] services = container.Labels.Services();
+        string[] asSender = ComposeJob.NamesAsSender(container.Labels);
         foreach (EngineEndpoint endpoint in container.Endpoints)
         {
             if (endpoint.EndpointId.Length == 0 || !view.Bindings.TryGetValue(endpoint.NetworkId, out NetworkId network))
@@ -30,8 +31,10 @@ public static class EndpointDescription
                 continue;
             }
 
-            DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), [.. endpoint.Aliases, .. services]);
-            described = described with { IsJob = ComposeJob.IsJobOn(container, endpoint), Allow = PolicyOn(network) };
+            bool isJob = ComposeJob.IsJobOn(container, endpoint);
+            ImmutableArray<string> aliases = [.. endpoint.Aliases, .. services, .. isJob ? asSender : []];
+            DescribeEndpoint described = Describe(EndpointId.Parse(endpoint.EndpointId), aliases);
+            described = described with { IsJob = isJob, Allow = PolicyOn(network) };
             if (LacksIpv6(endpoint, view.Networks.GetValueOrDefault(network)?.Record))
             {
                 described = described with { Labels = labels.With(ContainerLabels.Ipv6Off, "true") };
@@ -50,7 +53,7 @@ public static class EndpointDescription
 
         foreach (EndpointId labelled in label.EndpointsOf(container.Id))
         {
-            DescribeEndpoint described = Describe(labelled, [.. label.Aliases, container.Hostname]);
+            DescribeEndpoint described = Describe(labelled, [.. label.Aliases, container.Hostname, .. asSender]);
             described = described with { IsJob = ComposeJob.IsJob(container.Labels) };
             foreach (NetworkView network in view.Networks.Values.Where(network => network.Endpoints.ContainsKey(labelled)))
             {

@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Describe;
 
@@ -12,8 +13,6 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
     /// Bytes in the keys and values of a container's replicated labels
     /// </limit>
     public const int BytesMax = 16 * 1024;
-
-    private const string ComposePrefix = "com.docker.compose.";
 
     private static readonly LabelSelection s_none = new(default, []);
 
@@ -40,7 +39,7 @@ public sealed record LabelSelection(ContainerLabels Replicated, ImmutableArray<s
         ImmutableSortedDictionary<string, string> kept =
             wanted.Take(fitting).ToImmutableSortedDictionary(StringComparer.Ordinal);
         ImmutableArray<string> omitted = [.. wanted.Skip(fitting).Reverse().Select(label => label.Key)];
-        IEnumerable<string> ofProxies = omitted.Where(key => !key.StartsWith(ComposePrefix, StringComparison.Ordinal));
+        IEnumerable<string> ofProxies = omitted.Where(key => !ComposeNames.IsLabel(key));
         foreach (string proxy in ofProxies.Select(ProxyLabels.ProxyOf).Distinct())
         {
             kept = ProxyLabels.Withhold(kept, proxy);

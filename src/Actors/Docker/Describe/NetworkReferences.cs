@@ -15,16 +15,19 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
     {
     }
 
+    /// <inheritdoc cref="DockerOptions.LabelPrefixes"/>
+    public ImmutableArray<string> LabelPrefixes { get; init; } = [];
+
     /// <summary>For each network of the mesh that containers of this engine refer to, those containers.</summary>
-    /// <param name="running">The details of those that run, by id.</param>
+    /// <param name="seen">The last details of those that have run, by id.</param>
     /// <param name="dataPaths">Where those that run keep their data, by id.</param>
     public ReportNetworkUses Report(
         IEnumerable<EngineContainer> containers,
-        IReadOnlyDictionary<string, EngineContainerDetails>? running = null,
+        IReadOnlyDictionary<string, EngineContainerDetails>? seen = null,
         IReadOnlyDictionary<string, string>? dataPaths = null)
     {
         SortedDictionary<NetworkId, Users> uses = [];
-        ComposeServices services = new();
+        HostServices services = new(LabelPrefixes);
         foreach (EngineContainer container in containers)
         {
             (NetworkId Id, uint? Fixed)[] networks = [.. NetworksOf(container)];
@@ -33,7 +36,7 @@ public sealed class NetworkReferences(ImmutableSortedDictionary<string, EngineNe
                 where view.Networks.GetValueOrDefault(one.Id) is { IsIpamOnly: false }
                 select (one.Id, view.Networks[one.Id].Record.Name);
             string dataPath = dataPaths?.GetValueOrDefault(container.Id) ?? "";
-            services.Add(container, running?.GetValueOrDefault(container.Id), dataPath, named);
+            services.Add(container, seen?.GetValueOrDefault(container.Id), dataPath, named);
             foreach ((NetworkId network, uint? address) in networks)
             {
                 if (!uses.TryGetValue(network, out Users? use))

@@ -15,6 +15,10 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
     private static readonly TimeSpan s_dataInterval = TimeSpan.FromSeconds(2);
 
     private readonly SortedDictionary<string, string> _dataPaths = new(StringComparer.Ordinal);
+
+    /// <summary>The last inspection of each container, which is kept while it is stopped.</summary>
+    private readonly SortedDictionary<string, EngineContainerDetails> _seen = new(StringComparer.Ordinal);
+    private readonly ImmutableArray<string> _labelPrefixes;
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _mesh;
     private readonly IActorRef _repair;
@@ -25,11 +29,12 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
     private bool _isListed;
     private ReportNetworkUses? _reported;
 
-    /// <summary>The directories of the copies that the mesh lists for this host without a container.</summary>
+    /// <summary>The paths of the copies that the mesh lists for this host without a container.</summary>
     private string[] _leftData = [];
 
-    public ReferencesActor(IContainerProcesses processes, IActorRef mesh, IActorRef repair)
+    public ReferencesActor(IContainerProcesses processes, IActorRef mesh, IActorRef repair, DockerOptions options)
     {
+        _labelPrefixes = options.LabelPrefixes;
         _processes = processes;
         _mesh = mesh;
         _repair = repair;
@@ -64,12 +69,12 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
 
     private void OnInspected(InspectedContainers inspected)
     {
-        // Only an inspection tells the aliases of a Compose service.
-        bool hasNewAliases = inspected.Running.Values.Any(one => one.Labels.ContainsKey(ComposeNames.ServiceLabel)
-            && _running.GetValueOrDefault(one.Id)?.Endpoints.SequenceEqual(one.Endpoints) != true);
+        bool hasNewAliases = false;
         foreach (string id in inspected.Running.KeysChangedSince(_running, ReferenceEquals))
         {
-            NoteData(id, inspected.Running.GetValueOrDefault(id));
+            EngineContainerDetails? container = inspected.Running.GetValueOrDefault(id);
+            NoteData(id, container);
+            hasNewAliases |= container is not null && NoteAliases(container);
         }
 
         _running = inspected.Running;
@@ -81,6 +86,22 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
         }
     }
 
+    /// <summary>Only an inspection tells a container's aliases.</summary>
+    /// <returns>Whether they may change the report.</returns>
+    private bool NoteAliases(EngineContainerDetails container)
+    {
+        string[] own = [container.Name, container.Hostname, EndpointRecord.ShortId(container.Id)];
+        bool isService = container.Labels.ContainsKey(ComposeNames.ServiceLabel)
+            || container.Endpoints.Any(one => one.Aliases.Except(own).Any());
+        if (!isService)
+        {
+            return _seen.Remove(container.Id);
+        }
+
+        _seen[container.Id] = container;
+        return _running.GetValueOrDefault(container.Id)?.Endpoints.SequenceEqual(container.Endpoints) != true;
+    }
+
     private void NoteData(string id, EngineContainerDetails? container)
     {
         if (container is null)
@@ -89,7 +110,7 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
         }
         else if (!container.WritableMounts.IsEmpty && container.Labels.ContainsKey(ComposeNames.ServiceLabel))
         {
-            _dataPaths[id] = _processes.FindLocalDirectory(container.ProcessId, container.WritableMounts)?.Source ?? "";
+            _dataPaths[id] = _processes.FindLocalData(container.ProcessId, container.WritableMounts)?.Source ?? "";
         }
     }
 
@@ -106,7 +127,7 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
         }
     }
 
-    private ValueArray<string> DeletedData() => [.. _leftData.Where(path => !_processes.HasDirectory(path))];
+    private ValueArray<string> DeletedData() => [.. _leftData.Where(path => !_processes.HasPath(path))];
 
     private void OnContainers(ContainerTable table)
     {
@@ -153,8 +174,10 @@ internal sealed class ReferencesActor : MatchingActor, IWithTimers
             return;
         }
 
-        NetworkReferences references = new(_networks, _view);
-        ReportNetworkUses report = references.Report(_containers.Values, _running, _dataPaths);
+        string[] removed = [.. _seen.Keys.Where(id => !_containers.ContainsKey(id) && !_running.ContainsKey(id))];
+        Array.ForEach(removed, id => _seen.Remove(id));
+        NetworkReferences references = new(_networks, _view) { LabelPrefixes = _labelPrefixes };
+        ReportNetworkUses report = references.Report(_containers.Values, _seen, _dataPaths);
         report = report with { DeletedData = DeletedData() };
         if (_reported is null || !report.Uses.SequenceEqual(_reported.Uses)
             || report != _reported with { Uses = report.Uses })

@@ -1,4 +1,4 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Docker.Describe;
 

@@ -25,13 +25,15 @@ public static class EffectiveLabels
     private static readonly (string Label, string Closed)[] s_restrictions =
         [(EgressList.Label, "none"), (AllowLabel.Name, "")];
 
-    /// <summary>False if no label can open anything, so that the image need not be read.</summary>
-    public static bool NeedImage(LabelMap labels) =>
-        labels.Keys.Any(key => LabelNames.IsOurs(key) || s_proxies.Contains(ProxyLabels.ProxyOf(key)));
+    /// <summary>False if no label can open anything or name a service, so that the image need not be read.</summary>
+    public static bool NeedImage(LabelMap labels) => labels.ContainsKey(ComposeNames.ProjectLabel)
+        || labels.Keys.Any(key => LabelNames.IsOurs(key) || s_proxies.Contains(ProxyLabels.ProxyOf(key)));
 
     /// <param name="image">The labels of the container's image; null if they cannot be read any more.</param>
     public static LabelMap Of(LabelMap labels, LabelMap? image)
     {
+        labels = ComposeNames.WithoutInherited(labels, image);
+
         // Docker merges both sets, so a label that the operator repeats word for word counts as the image's.
         string[] inherited = [.. labels.Keys.Where(key => image?.Contains(new(key, labels[key])) != false)];
         LabelMap own = labels.RemoveRange(inherited);

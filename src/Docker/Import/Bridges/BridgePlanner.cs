@@ -150,7 +150,10 @@ public sealed class BridgePlanner(
 
         NetworkShape shape = ShapeOf(record, DriverOptions.Of(options).SingleInterface, joined is not null);
         shape.Check(bridge, containers, findings);
-        ContainerChecks checks = new(bridge.Name, joined?.Users ?? [], findings);
+        ContainerChecks checks = new(bridge.Name, joined?.Users ?? [], findings)
+        {
+            IsOwnHostFirst = DriverOptions.Of(options).OwnHostFirst,
+        };
         checks.CheckNames(containers, DriverOptions.Of(options).SharesNames);
         checks.CheckSettings(containers);
         checks.CheckOtherNetworks(containers, host);
@@ -197,6 +200,7 @@ public sealed class BridgePlanner(
         ConversionRecord record, ImmutableSortedDictionary<string, string> options, Findings findings)
     {
         ImmutableSortedDictionary<string, string> chosen = DriverOption.Normalize(record.Choices.Options);
+        options = options.Add(DriverOption.OwnHostFirst.Name, "true");
         if (NetworkShape.Recommend(record.Bridge, record.Containers).SingleInterface)
         {
             options = options.Add(DriverOption.SingleInterface.Name, "true");

@@ -12,6 +12,9 @@ internal sealed class ContainerChecks(string network, ImmutableArray<NetworkUser
     private const string DockerOption = "com.docker.network.";
     private const string InterfaceNameOption = DockerOption + "endpoint.ifname=";
 
+    /// <inheritdoc cref="DriverOptions.OwnHostFirst"/>
+    public bool IsOwnHostFirst { get; init; }
+
     public void CheckNames(ImmutableArray<HostContainer> containers, bool sharesNames)
     {
         HostContainer[] members = [.. containers.Where(container => container.On(network) is not null)];
@@ -159,8 +162,12 @@ internal sealed class ContainerChecks(string network, ImmutableArray<NetworkUser
         string both = string.Join(", ", shared.Select(one => one.Name).Distinct());
         string whom = Printable.List([.. shared.Select(one => Title(one.Other)).Distinct()]);
         string message = $"container {container.Name} will share the name {both} with {whom}";
-        message += container.Project is null ? ", and clients reach either"
-            : $". Project {container.Project} keeps to its own containers, but other clients reach either";
+        message += (IsOwnHostFirst, container.Project) switch
+        {
+            (true, _) => ". Clients keep to their own host's containers, but those on a third host may reach either",
+            (_, null) => ", and clients reach either",
+            _ => $". Project {container.Project} keeps to its own containers, but other clients may reach either",
+        };
         if (SplitsData(container))
         {
             findings.Warn(

@@ -193,7 +193,7 @@ internal sealed partial class Surveyor(EngineAdapter engine, DaemonClient daemon
             PortListUse = PortListUseOf(details),
             MountsDockerSocket = details.MountsDockerSocket,
             KeepsData = details.Running
-                ? s_processes.FindLocalDirectory(details.ProcessId, details.WritableMounts) is not null
+                ? s_processes.FindLocalData(details.ProcessId, details.WritableMounts) is not null
                 : !details.WritableMounts.IsEmpty,
         };
 

@@ -1,6 +1,6 @@
-using MeshNet.Protocol.Dns;
+using MeshNet.Protocol.Services;
 
-namespace MeshNet.Protocol.Tests.Dns;
+namespace MeshNet.Protocol.Tests.Services;
 
 /// <summary>Which of the containers that share a name are in the answer.</summary>
 public sealed class NamedEndpointsTests

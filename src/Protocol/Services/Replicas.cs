@@ -1,4 +1,4 @@
-namespace MeshNet.Protocol.Dns;
+namespace MeshNet.Protocol.Services;
 
 /// <summary>Finds the containers that can take over a container's requests.</summary>
 public static class Replicas

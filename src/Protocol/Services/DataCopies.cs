@@ -1,9 +1,8 @@
-namespace MeshNet.Protocol.Dns;
+namespace MeshNet.Protocol.Services;
 
 /// <summary>
-/// Chooses among the hosts on which a Compose service keeps its own copy of the data, so that one client's writes all
-/// reach one copy (I20). A copy also counts while it is stopped or its host is dead, because it may come back, and
-/// without a container if it has clients to keep.
+/// Finds the hosts on which a Compose service keeps its own copy of the data. A copy also counts while it is stopped or
+/// its host is dead, because it may come back, and without a container if it has clients to keep.
 /// </summary>
 public static class DataCopies
 {
@@ -15,7 +14,7 @@ public static class DataCopies
     /// <returns>The hosts with a copy, the oldest first.</returns>
     public static NodeId[] HostsOf(NetworkView network, IEnumerable<EndpointView> endpoints, string? name = null)
     {
-        ILookup<string?, EndpointView> byService = endpoints.ToLookup(ServiceOf);
+        ILookup<string?, EndpointView> byService = endpoints.ToLookup(UndecidedServiceOf);
         SortedDictionary<NodeId, ulong> ages = [];
         foreach (IGrouping<string?, EndpointView> copies in byService.Where(group => group.Key is not null))
         {
@@ -33,12 +32,13 @@ public static class DataCopies
         // A container that is known to run without data shows that its host has no copy.
         NodeId[] without =
             [.. byService[null].Where(one => one.Record.Health != EndpointHealth.Joining).Select(one => one.Owner)];
-        bool isCommon = name is null || endpoints.Any(endpoint => IsGenerated(name, endpoint, network));
+        bool isCommon = name is null || IsOfEveryCopy(name, endpoints, network);
         foreach ((NodeId host, NetworkUse use) in network.Uses)
         {
             ListedService? copy = use.Services
                 .Where(one => one is { Bridge: "", HasSeparateData: false } && byService.Contains(one.Title))
                 .Where(one => !one.IsRemoved || one.IsCopy)
+                .Where(one => (network.Choices.GetValueOrDefault(one.Title)?.Host ?? host) == host)
                 .MinBy(one => one.Since);
             bool mayReturn = copy is not null && !without.Contains(host) && (isCommon || Has(copy, name!));
             if (copy is not null && (ages.ContainsKey(host) || mayReturn))
@@ -58,21 +58,19 @@ public static class DataCopies
         return [.. hosts.Where((host, rank) => rank == 0 || HasClients(host))];
 
         bool HasClients(NodeId host) => network.Uses.GetValueOrDefault(host)?.HasContainers != false;
+
+        string? UndecidedServiceOf(EndpointView endpoint) =>
+            ServiceOf(endpoint) is { } service && network.Choices.GetValueOrDefault(service)?.Use != ServiceUse.All
+                ? service
+                : null;
     }
 
-    /// <summary>The client's own host if that has a copy, else the oldest. Null without a second copy.</summary>
-    public static NodeId? HostFor(
-        NodeId client, NetworkView network, IEnumerable<EndpointView> endpoints, string? name = null) =>
-        HostsOf(network, endpoints, name) switch
-        {
-            { Length: < 2 } => null,
-            var hosts when hosts.Contains(client) => client,
-            var hosts => hosts[0],
-        };
+    /// <summary>Hosts list a service without the names that Compose makes or its label gives: all have them.</summary>
+    internal static bool IsOfEveryCopy(string name, IEnumerable<EndpointView> endpoints, NetworkView network) =>
+        endpoints.Any(one => IsGenerated(name, one, network) || NameHolder.Of(one, name).IsJoinedByLabel);
 
     private static bool Has(ListedService service, string name) => service.Names.Contains(name, NameComparer.Instance);
 
-    /// <summary>Hosts list a service's names without those that Compose makes, which are the same everywhere.</summary>
     private static bool IsGenerated(string name, EndpointView endpoint, NetworkView network) =>
         NameComparer.AreOne(name, endpoint.Record.Name)
         && network.Uses.GetValueOrDefault(endpoint.Owner)?.Services.Any(service => Has(service, name)) != true;

@@ -1,0 +1,115 @@
+using MeshNet.Contracts;
+using MeshNet.Protocol.Services;
+
+namespace MeshNet.Features.Services;
+
+/// <summary>Builds the rows of <c>meshnet service</c> from a view.</summary>
+public static class ServiceRows
+{
+    public static ServiceRow Of(MeshService service, MeshView view)
+    {
+        EndpointView[] running = [.. service.Running];
+        NodeId[] hosts = [.. service.Hosts];
+        ServiceChoice? choice = view.Choices.GetValueOrDefault(service.Title);
+        return new(
+            service.Title,
+            service.Project,
+            Sorted(service.Parts.Select(part => part.Network.Record.Name)),
+            Sorted(hosts.Select(host => ServiceReasons.NameOf(view, host))),
+            running.Count(NamedEndpoints.IsReady),
+            hosts.Sum(service.CountOn),
+            Sorted(running.SelectMany(one => one.Record.Ports).Select(ports => $"{ports}")),
+            Sorted(running.SelectMany(one => one.Record.Ingress).Select(port => port.Place)),
+            ClientsOf(service, view, choice))
+        {
+            ChosenHost = choice?.Use == ServiceUse.Host ? ServiceReasons.NameOf(view, choice.Host) : null,
+            ChosenAll = choice?.Use == ServiceUse.All,
+        };
+    }
+
+    public static ServiceInspection Inspect(MeshService service, MeshView view) => new(
+        Of(service, view),
+        ContainersOf(service.Running, view),
+        [.. service.Parts.SelectMany(part => AnswersOn(part.Network, service, view))]);
+
+    private static string ClientsOf(MeshService service, MeshView view, ServiceChoice? choice)
+    {
+        ServiceAnswer? kept = service.Parts.Select(part => ServiceRule.Among(part.Network, default, part.Endpoints))
+            .FirstOrDefault(answer => answer.Host is not null);
+        string host = (kept?.Host ?? choice?.Host) is { } id ? ServiceReasons.NameOf(view, id) : "";
+        return (choice?.Use, kept?.Copy) switch
+        {
+            (ServiceUse.All, _) => "all, by choice",
+            (ServiceUse.Host, _) or (_, CopyReason.ChosenHost) => $"{host}, by choice",
+            (_, CopyReason.OldestCopy) => $"undecided: own host's copy, else {host}",
+            _ when !service.Hosts.Any() => "none: its containers were removed",
+            _ when !service.Running.Any() => "none: no container runs",
+            _ => Summarize(service, view),
+        };
+    }
+
+    /// <summary>For a service without data on several hosts: whether its name leads all clients to all of it.</summary>
+    private static string Summarize(MeshService service, MeshView view)
+    {
+        NameReason[] reasons =
+        [
+            .. from part in service.Parts
+               where part.Network.Record.DriverOptions.OwnHostFirst || HasRival(part)
+               let names = ServiceDirectory.Of(part.Network)
+               from host in view.Nodes.Keys
+               select names.Resolve(new(host), NameComparer.Fold(service.Name)).Reason,
+        ];
+        if (reasons.Contains(NameReason.Ambiguous) || reasons.Contains(NameReason.OnClientsHost))
+        {
+            return "all, but another service has its name too";
+        }
+
+        return reasons.Contains(NameReason.OwnHostFirst) && service.Hosts.Count() > 1 ? "own host first" : "all";
+
+        // Most names have no rival, and asking for each would index the network once for every service.
+        bool HasRival(ServicePart part) => part.Network.Uses.Values.SelectMany(use => use.Services)
+            .Any(other => other.Title != service.Title && other.Names.Contains(service.Name, NameComparer.Instance));
+    }
+
+    private static IEnumerable<NameAnswerRow> AnswersOn(NetworkView network, MeshService service, MeshView view)
+    {
+        ServiceDirectory names = ServiceDirectory.Of(network);
+        string name = NameComparer.Fold(service.Name);
+        return from project in names.ProjectsWith(name).Union([""]).OrderBy(one => (one.Length == 0, one))
+               from host in view.Nodes
+               let answer = names.Resolve(ClientOn(host.Key, project), name)
+               let containers = (ValueArray<ServiceContainer>)ContainersOf(answer.Eligible.Readiest, view)
+               group host.Value.Name by (project, containers, reason: ReasonOf(answer, view)) into same
+               select new NameAnswerRow(
+                   network.Record.Name, name, same.Key.project, Sorted(same), same.Key.containers, same.Key.reason);
+
+        ServiceClient ClientOn(NodeId host, string project) =>
+            ServiceClient.Of(host, project, ListedService.TitleOf(project, service.Name), network);
+    }
+
+    private static string ReasonOf(ServiceAnswer answer, MeshView view) => answer.Explain(view) switch
+    {
+        { Length: > 0 } reason => reason,
+        _ when answer.Eligible.Readiest.IsEmpty => "no container runs",
+        _ when answer.Eligible.HasHealthy => "every ready container gets requests",
+        _ => "no container is ready, so the readiest get the requests",
+    };
+
+    private static ImmutableArray<ServiceContainer> ContainersOf(IEnumerable<EndpointView> endpoints, MeshView view) =>
+    [
+        .. from one in endpoints
+           let host = ServiceReasons.NameOf(view, one.Owner)
+           orderby host, one.Name
+           select new ServiceContainer(one.Title, host, StateOf(one)),
+    ];
+
+    private static string StateOf(EndpointView endpoint) => endpoint switch
+    {
+        { IsOnDeadHost: true } => "host dead",
+        _ when NamedEndpoints.IsReady(endpoint) => "ready",
+        _ => endpoint.Record.Health.ToText(),
+    };
+
+    private static ImmutableArray<string> Sorted(IEnumerable<string> texts) =>
+        [.. texts.Distinct().Order(StringComparer.Ordinal)];
+}
