@@ -38,6 +38,9 @@ internal sealed class NameServers : INameServers
             ? answer.Addresses
             : [];
 
+    public ImmutableArray<VirtualIp> VirtualIpsOf(string sandboxPath) =>
+        _servers.GetValueOrDefault(sandboxPath)?.Table.VirtualIps ?? [];
+
     public bool Serves(string sandboxPath) => _servers.ContainsKey(sandboxPath);
 
     private sealed class Server(NameServers servers, string path, NameTable table) : INameServer

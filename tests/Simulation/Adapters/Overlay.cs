@@ -15,6 +15,9 @@ internal sealed class Overlay
 
     public IPAddress[] Flood { get; set; } = [];
 
+    /// <summary>The local links, with the allow entries that were last written.</summary>
+    public ImmutableArray<OverlayLink> Policy { get; set; } = [];
+
     /// <summary>Neighbour and FDB entries, by the container's address.</summary>
     public SortedDictionary<uint, RemoteEndpoint> Entries { get; } = [];
 

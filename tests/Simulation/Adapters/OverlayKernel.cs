@@ -24,6 +24,7 @@ internal sealed class OverlayKernel : IOverlayKernel
             edits++;
         }
 
+        overlay.Policy = plan.Locals;
         if ((overlay.Vni, overlay.Mtu) != (plan.Vni, plan.Mtu)
             || !overlay.Vtep.Equals(plan.Vtep)
             || !overlay.Flood.AsSpan().SequenceEqual(plan.FloodVteps.AsSpan()))
@@ -51,6 +52,7 @@ internal sealed class OverlayKernel : IOverlayKernel
             return new KernelResult().Failed(KernelObject.Overlay, plan.Name, $"open namespace {plan.Name}: No such file or directory");
         }
 
+        overlay.Policy = change.IsPolicyNew ? plan.Locals : overlay.Policy;
         int edits = 0;
         foreach (uint address in change.Removed.Select(remote => remote.Address).Except(change.Added.Select(remote => remote.Address)))
         {

@@ -4,6 +4,9 @@ namespace MeshNet.Simulation.Docker;
 internal sealed class Container(
     string id, string name, string networkName, string engineNetworkId, uint? wantedAddress, bool restartsAlways)
 {
+    /// <summary>The label that stands for a volume, with its path.</summary>
+    public const string Volume = "volume";
+
     /// <summary>One for each who waits: of several continuations of one task the runtime gives some to its thread pool, out of virtual time.</summary>
     private readonly Queue<TaskCompletionSource> _waiting = [];
 
@@ -22,6 +25,9 @@ internal sealed class Container(
 
     public ImmutableSortedDictionary<string, string> Labels { get; set; } =
         ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Compose gives a container its service's name.</summary>
+    public string[] Aliases => Labels.TryGetValue(ContainerLabels.ComposeService, out string? name) ? [name] : [];
 
     /// <summary>Docker's 64 digits; empty while the container has no endpoint.</summary>
     public string EngineEndpointId { get; set; } = "";

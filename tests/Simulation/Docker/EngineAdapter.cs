@@ -119,9 +119,9 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public bool IsRunning(int process) => engine.Containers.Values.Any(container => container.ProcessId == process);
 
-    public EngineMount? FindLocalDirectory(int process, ImmutableArray<EngineMount> mounts) => null;
+    public EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts) => mounts.FirstOrDefault();
 
-    public bool HasDirectory(string path) => false;
+    public bool HasPath(string path) => true;
 
     public PortRange[]? FindListening(int process, PortRange[] ports) => null;
 
@@ -168,10 +168,11 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         NeverRan = !container.HasRun,
         Restarting = container.IsRestarting && !container.IsRunning,
         RestartCount = container.RestartCount,
+        WritableMounts = container.Labels.TryGetValue(Container.Volume, out string? path) ? [new(path, "/data")] : [],
     };
 
     private static EngineEndpoint EndpointOf(Container one) =>
-        new(one.EngineNetworkId, one.EngineEndpointId, [one.Id[..12]]) { NetworkName = one.NetworkName };
+        new(one.EngineNetworkId, one.EngineEndpointId, [one.Id[..12], .. one.Aliases]) { NetworkName = one.NetworkName };
 
     private Task<T> Answer<T>(Func<T> answer) => engine.IsUp ? Task.FromResult(answer()) : Task.FromException<T>(Unreachable());
 
