@@ -123,6 +123,7 @@ internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<(int
             return [new("status", "no host reports that a database has two copies", [])];
         }
 
+        problems.RemoveAll(one => one.Code == "service-name-unanswered" && Projects.IsAmbiguousOn(world, one.Host));
         if (problems.Count == 0 && (isBroken || world.Rival is not null))
         {
             return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];

@@ -29,6 +29,9 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     /// <summary>Its image has labels for ports, a service and a network, which must open nothing.</summary>
     public bool HasLooseImage { get; init; }
 
+    /// <summary>Compose has built its image for the shop's database, and has written those labels into it.</summary>
+    public bool HasBuiltImage { get; init; }
+
     /// <summary>Its Compose project. Its service is its alias, or else its name.</summary>
     public string? Project { get; init; }
 
@@ -54,7 +57,7 @@ internal sealed record Container(string Name, int Host, Network[] Networks)
     {
         Network[] further = IsLabelled ? [] : Networks[1..];
         string verb = further.Length == 0 ? "run -d" : "create";
-        string image = HasLooseImage ? "-l meshnet.trust-image=false loose" : "who";
+        string image = HasLooseImage ? "-l meshnet.trust-image=false loose" : HasBuiltImage ? "built" : "who";
         yield return Docker(
             $"{verb} --name {Name} {Lifetime} -v /data {Options()} {image} {Name} {Listeners()}");
         foreach (Network network in further)

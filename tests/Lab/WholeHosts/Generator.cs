@@ -58,7 +58,8 @@ internal sealed class Generator
         // An upgrade and the projects both take long, so a seed has one of them.
         plan = upgraded.Length > 0 ? plan : WithProjects(plan);
         plan = plan with { Import = DrawImport(plan.Steps()[^1].After) };
-        return plan with { Restore = Chance(25) ? new(Pick(Topology.Members), Times: Pick(1, 2)) : null };
+        plan = plan with { Restore = Chance(25) ? new(Pick(Topology.Members), Times: Pick(1, 2)) : null };
+        return plan with { HasFailover = plan is { Import: null, Restore: null } };
     }
 
     private Plan WithProjects(Plan plan)

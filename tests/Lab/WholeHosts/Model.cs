@@ -166,12 +166,17 @@ internal static class Model
     {
         Port port = new(Container.OwnPort, "tcp");
         IEnumerable<string?> names = world.Containers.SelectMany(one => new[] { one.Name, one.Alias });
-        foreach (string name in names.OfType<string>().Distinct())
+        bool hasProjects = names.Contains(Projects.Database);
+        foreach (string name in names.OfType<string>().Union(hasProjects ? Projects.Names : []))
         {
-            if (name == Projects.Database && Projects.DatabasesOf(world, client.Container!) is { } own)
+            if (Projects.Names.Contains(name))
             {
-                string[] running = [.. own.Where(one => one.IsRunning).Select(one => one.Name)];
-                yield return new(client, name, port, running) { Owners = running };
+                Container[] meant = Projects.DatabasesOf(world, client.Container!, name);
+                string[] running = [.. meant.Where(one => one.IsRunning).Select(one => one.Name)];
+
+                // Of two copies on other hosts, the model does not know which one the mesh took for the older.
+                bool mayBeStopped = running.Length < meant.Length;
+                yield return new(client, name, port, running) { Owners = running, MayBeClosed = mayBeStopped };
                 continue;
             }
 
@@ -183,8 +188,7 @@ internal static class Model
                 .ToLookup(found => found.IsOpen, found => found.Name);
             yield return new(client, name, port, [.. byIsOpen[true]])
             {
-                // The name may stay with a project's stopped database.
-                MayBeClosed = byIsOpen.Contains(false) || name == Projects.Database,
+                MayBeClosed = byIsOpen.Contains(false),
                 MayLag = true,
             };
         }

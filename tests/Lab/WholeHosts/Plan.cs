@@ -12,6 +12,9 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
     /// <summary>What comes last; null for nothing.</summary>
     public Restore? Restore { get; init; }
 
+    /// <summary>The plan ends with <see cref="Projects.FailOver"/>.</summary>
+    public bool HasFailover { get; init; }
+
     public List<Step> Steps()
     {
         World first = new(Containers);
@@ -31,6 +34,7 @@ internal sealed record Plan(Container[] Containers, int[] Upgraded, Incident[] I
 
         steps.AddRange(Import?.StepsIn(steps[^1].After) ?? []);
         steps.AddRange(Restore?.StepsIn(steps[^1].After) ?? []);
+        steps.AddRange(HasFailover ? Projects.FailOver(steps[^1].After) : []);
         return steps;
     }
 

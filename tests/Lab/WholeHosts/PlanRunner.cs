@@ -108,6 +108,11 @@ public sealed class PlanRunner : IAsyncLifetime
     private async Task Clear()
     {
         await _lab.Clear();
+        if ((await _lab.Hosts[0].AskMesh("services")).Contains("by choice", StringComparison.Ordinal))
+        {
+            _ = (await _lab.Hosts[0].MeshNet("service", "forget", "shop/db")).Output;
+        }
+
         foreach (LabHost host in _lab.Hosts)
         {
             await _lab.RemoveLocalNetworks(host, $"bridge{host.Number}");

@@ -64,6 +64,7 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
         return seed != SeedWithImport ? plan : plan with
         {
             Incidents = [.. plan.Incidents[..^1].Where(one => !repeated.Contains(one.Kind)), plan.Incidents[^1]],
+            HasFailover = false,
             Import = new(Generator.BridgeOf(2), Interruption.KilledDaemon, BridgeImport.Moments.IndexOf("connecting")),
         };
     }
