@@ -13,7 +13,7 @@ Summary: One overlay network for many Docker hosts
 License: Apache-2.0 AND MIT AND BSD-3-Clause
 # The program loads these libraries at run time, so rpmbuild does not find them. Their packages' names differ between distributions.
 Requires: libnftables.so.1()(64bit), libsqlite3.so.0()(64bit), libssl.so.3()(64bit)
-Requires: iptables, procps
+Requires: iptables, procps, ca-certificates
 
 %description
 One daemon runs on every Docker host, and the daemons gossip with each other.

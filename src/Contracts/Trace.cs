@@ -58,7 +58,11 @@ public sealed record TraceVirtualIpRule(string Address, ImmutableArray<string> B
 /// <param name="Node">The host that it runs on.</param>
 /// <param name="IsHere">Whether that is the responding host.</param>
 /// <param name="NodeId">That host's id, because several hosts may have its name.</param>
-public sealed record TraceEnd(string Endpoint, string Name, string Node, bool IsHere, string NodeId = "");
+public sealed record TraceEnd(string Endpoint, string Name, string Node, bool IsHere, string NodeId = "")
+{
+    /// <summary>The responding host counts that host as dead.</summary>
+    public bool NodeDead { get; init; }
+}
 
 /// <summary>One host's observations of the path from a local container to another; <c>TraceCheck</c> evaluates them.</summary>
 /// <param name="Own">The local container, from this host's replica.</param>

@@ -76,6 +76,7 @@ public sealed partial class PackageTests(BuiltPackages packages)
             + (await Command.Run("rpm", ["--query", "--requires", "--recommends", "--package", packages.Rpm])).Output;
         Assert.Contains("libnftables1", pulled, StringComparison.Ordinal);
         Assert.Contains("libnftables.so.1()(64bit)", pulled, StringComparison.Ordinal);
+        Assert.Equal(2, pulled.Split("ca-certificates").Length - 1);
         Assert.DoesNotMatch("docker|moby|podman|containerd", pulled);
     }
 

@@ -31,7 +31,10 @@ public static class TraceCheck
         yield return TraceStep.Of(half.Node, $"network {half.Network.Name}", DescribeNetwork(half), EndpointCheck.Peer(half, to.Half));
         if (half.Underlay is { } underlay)
         {
-            yield return TraceStep.Of(half.Node, $"path to {half.Peer.Node}", UnderlayCheck.Describe(underlay, half.Peer), UnderlayCheck.Leave(half, to.Half));
+            Problem? fault = UnderlayCheck.Leave(half, to.Half);
+            string matter = $"path to {half.Peer.Node}";
+            yield return FindDeadHost(matter, fault, to)
+                ?? TraceStep.Of(half.Node, matter, UnderlayCheck.Describe(underlay, half.Peer), fault);
         }
     }
 
@@ -45,8 +48,27 @@ public static class TraceCheck
         Problem? fault = UnderlayCheck.Arrive(from.Half, to.Half);
         if (to.Half is not null || fault is not null)
         {
-            yield return TraceStep.Of(to.Node, $"path from {from.Node}", $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are accepted", fault);
+            string matter = $"path from {from.Node}";
+            string seen = $"{(underlay.Tunnel is null ? "VXLAN" : "WireGuard")} packets are accepted";
+            yield return FindDeadHost(matter, fault, from, to) ?? TraceStep.Of(to.Node, matter, seen, fault);
         }
+    }
+
+    /// <summary>
+    /// A fault that follows from silence alone is explained by a dead host. Its remedy would open ports or allow clear
+    /// text in vain.
+    /// </summary>
+    /// <returns>Null if the fault stands.</returns>
+    private static TraceStep? FindDeadHost(string matter, Problem? fault, params TraceAnswer[] ends)
+    {
+        ProblemType[] ofSilence =
+        [
+            TraceProblems.NoPath, TraceProblems.NoTunnel, TraceProblems.TunnelSilent, TraceProblems.WireGuardLost,
+            TraceProblems.VxlanLost, TraceProblems.HostSilent, TraceProblems.SiteSilent,
+        ];
+        return fault is not null && ofSilence.Contains(fault.Type) && Array.Find(ends, end => end.IsDead) is { } dead
+            ? TraceStep.Of(dead.Node, matter, "", TraceProblems.HostDead.Raise(dead.Node, dead.Node))
+            : null;
     }
 
     private static string DescribeNetwork(TraceHalf half)
@@ -76,14 +98,21 @@ public static class TraceCheck
     private static IEnumerable<TraceStep> Missing(params TraceAnswer[] answers)
     {
         string outcome = answers.Any(answer => answer.Half?.Probe?.Full.Milliseconds is not null) ? "the containers reach each other, but " : "";
+        bool isUnanswered = answers.Any(answer => answer.Half?.Probe is { Small.Milliseconds: null });
         bool isTunnelled = answers.Any(answer => answer.Half?.Underlay?.IsTunnelled == true);
         return from answer in answers.Where(answer => answer.Half is null).DistinctBy(answer => answer.Node)
                let silent = isTunnelled ? TraceProblems.SiteSilent : TraceProblems.HostSilent
-               select TraceStep.Of(answer.Node, "its own view", "", silent.Raise(answer.Node, (outcome, host: answer.Node, error: answer.Error)));
+               let fault = silent.Raise(answer.Node, (outcome, host: answer.Node, error: answer.Error))
+               select FindDeadHost("its own view", isUnanswered ? fault : null, answer)
+                   ?? TraceStep.Of(answer.Node, "its own view", "", fault);
     }
 }
 
 /// <summary>The report of one container's host.</summary>
 /// <param name="Half">Null if the host did not respond.</param>
 /// <param name="Error">Why there is no report.</param>
-public sealed record TraceAnswer(string Node, TraceHalf? Half, string Error = "");
+public sealed record TraceAnswer(string Node, TraceHalf? Half, string Error = "")
+{
+    /// <summary>There is no report, and membership has declared the host dead.</summary>
+    public bool IsDead { get; init; }
+}

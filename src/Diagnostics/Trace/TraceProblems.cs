@@ -231,6 +231,11 @@ public static class TraceProblems
         "{peer} cannot be reached from {host}: it answers neither pings nor connections",
         Remedy.Steps("check that {other} is up, and the network between the two; the same 'meshnet trace' there checks its own firewall"));
 
+    public static readonly ProblemType<string> HostDead = new(
+        MemberProblems.Unreachable,
+        "{host} is unreachable: it did not report its state, and its container does not answer",
+        Remedy.Steps("check that this host is on and has its network, and then see 'meshnet status' there"));
+
     public static readonly ProblemType<(string host, string peer, string address)> SenderRefused = new(
         PortRules,
         "{host} refuses VXLAN packets from {peer}: its rules do not have {address} among the members' addresses",

@@ -85,7 +85,7 @@ public static class TraceRun
         string route = $"trace/{own.Endpoint}/{peer.Endpoint}/half";
         (TraceHalf? half, string error) =
             await hosts.AskAsync(own, route, ModelJson.Default.TraceHalf);
-        return new(own.Node, half, error);
+        return new(own.Node, half, error) { IsDead = half is null && own.NodeDead };
     }
 
     private static TraceStep VirtualIpStep(TraceVirtualIp vip, int index, TraceHalf client)

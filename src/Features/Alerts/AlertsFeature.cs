@@ -37,7 +37,7 @@ public static class AlertsFeature
                 RefusalCode.Missing));
             MeshView view = await mesh.AskAsync<MeshView>(GetMeshView.Instance, cancellation);
             string text = $"This is a test from MeshNet on {Rows.NameOf(view, view.Self)}. Problems are posted here.";
-            if (await webhook.PostAsync(text, cancellation) is { } reason)
+            if (await webhook.PostAsync(text, cancellation) is { Reason: var reason })
             {
                 throw ControlException.Conflict(
                     $"the test message was not accepted, because {reason}: check meshnet.webhook",

@@ -1,8 +1,6 @@
-using System.Buffers;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using MeshNet.Protocol.Alerts;
 
 namespace MeshNet.Features.Alerts;
@@ -17,12 +15,14 @@ public sealed class Webhook(Uri url)
         new(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(url.AbsoluteUri)), 0, 2));
 
     /// <returns>Why the text was not accepted; null if it was.</returns>
-    public async Task<string?> PostAsync(string text, CancellationToken cancellation)
+    public async Task<PostFailure?> PostAsync(string text, CancellationToken cancellation)
     {
         // A redirect would turn the POST into a GET, which succeeds and posts nothing.
         using SocketsHttpHandler handler = new() { AllowAutoRedirect = false };
         using HttpClient http = new(handler) { Timeout = TimeSpan.FromSeconds(TimeoutSeconds) };
-        using HttpRequestMessage request = new(HttpMethod.Post, url) { Content = Body(text) };
+        using HttpRequestMessage request = new(HttpMethod.Post, url);
+        request.Content = new ByteArrayContent(WebhookBody.Encode(text));
+        request.Content.Headers.ContentType = new("application/json");
 
         // ntfy would otherwise show the JSON itself.
         request.Headers.Add("X-Template", "yes");
@@ -37,38 +37,28 @@ public sealed class Webhook(Uri url)
         {
             using HttpResponseMessage answer = await http
                 .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-            return answer.IsSuccessStatusCode ? null : $"the server answers with status {(int)answer.StatusCode}";
+            int status = (int)answer.StatusCode;
+            return answer.IsSuccessStatusCode
+                ? null
+                : new($"the server answers with status {status}", status, PauseOf(answer.Headers));
         }
         catch (HttpRequestException failure)
         {
-            return failure.HttpRequestError switch
+            return new(failure.HttpRequestError switch
             {
                 HttpRequestError.NameResolutionError => "the server's name does not resolve",
                 HttpRequestError.SecureConnectionError => "TLS failed: check the server's certificate",
                 HttpRequestError.ConnectionError => "the server cannot be reached",
                 _ => "the server sent no valid HTTP answer",
-            };
+            });
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return $"the server did not answer within {TimeoutSeconds} s";
+            return new($"the server did not answer within {TimeoutSeconds} s");
         }
     }
 
-    /// <summary>Slack reads "text", where three characters are markup, such as for a mention of everybody.</summary>
-    private static ByteArrayContent Body(string text)
-    {
-        ArrayBufferWriter<byte> bytes = new();
-        using (Utf8JsonWriter json = new(bytes))
-        {
-            json.WriteStartObject();
-            json.WriteString("text", text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;"));
-            json.WriteString("message", text);
-            json.WriteEndObject();
-        }
-
-        ByteArrayContent content = new(bytes.WrittenSpan.ToArray());
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        return content;
-    }
+    /// <summary>A date counts from the server's own clock, which may differ from this host's.</summary>
+    private static TimeSpan? PauseOf(HttpResponseHeaders headers) =>
+        headers.RetryAfter?.Delta ?? (headers.RetryAfter?.Date - headers.Date);
 }

@@ -15,17 +15,14 @@ public sealed class WebhookSender : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
-    /// <summary>For so long after a failed post, this host lets the others go first.</summary>
-    private static readonly TimeSpan s_failureMemory = TimeSpan.FromMinutes(5);
-
     private readonly IMeshControl _control;
     private readonly ActorSystem _system;
     private readonly Webhook? _webhook;
     private readonly ProblemReporter _problems;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _polling;
+    private readonly PostSchedule _schedule = new();
     private AlertLog _log = new();
-    private TimeSpan? _failedAt;
 
     /// <param name="url">Null only withdraws what an earlier start has announced.</param>
     public WebhookSender(IMeshControl control, ActorSystem system, Uri? url)
@@ -91,51 +88,50 @@ public sealed class WebhookSender : IAsyncDisposable
             }
         }
 
-        bool isFailing = Now - _failedAt < s_failureMemory;
-        if (!isFailing)
+        Problem[] failing = _schedule.FailureAt(Now) is { } failure
+            ? [AlertProblems.WebhookFailing.Raise("", failure.Reason)]
+            : [];
+        _problems.Report(failing);
+        await AnnounceAsync(view, WebhookHosts.Attribute, _webhook?.Hosts.Describe(_schedule.HandsOver(Now)) ?? "");
+        if (_log.Posted is { Version: > 0 } posted)
         {
-            _problems.Clear();
-        }
-
-        await AnnounceAsync(view, WebhookHosts.Attribute, _webhook?.Hosts.Describe(isFailing) ?? "");
-        if (_log.Posted.Version > 0)
-        {
-            await AnnounceAsync(view, WebhookHosts.PostedAttribute, $"{_log.Posted}");
+            await AnnounceAsync(view, WebhookHosts.PostedAttribute, $"{posted}");
+            await AnnounceAsync(view, WebhookHosts.ReportersAttribute, posted.DescribeReporters());
         }
     }
 
     private async Task PostChangesAsync(Webhook webhook, MeshView view, MembershipView members)
     {
-        _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => posted.Version)!);
+        _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => (posted.Version, posted.Reporters.Length))!, Now);
         StatusReport own = await _control.StatusAsync(_stop.Token);
         List<Alert> alerts = [.. AlertsOf(own.Node, own)];
-        HashSet<string> silent = [];
+        HashSet<string> answered = [own.Node];
         foreach (HostResult result in await AskOthersAsync(view.Self))
         {
             if (HostAnswers.Read(result, ModelJson.Default.StatusReport).Answer is { } status)
             {
                 alerts.AddRange(AlertsOf(result.Host.Name, status));
-            }
-            else
-            {
-                silent.Add(result.Host.Name);
+                answered.Add(result.Host.Name);
             }
         }
 
-        if (_log.Poll([.. alerts, .. FailedServices.In(view, members)], silent, Now) is not { } message)
+        EpochReport epoch = await _control.AskAsync<EpochReport>(GetEpoch.Instance, _stop.Token);
+        AlertEnds ends = new(view, members, answered, epoch.Removals.Select(removal => removal.Name).ToHashSet());
+        AlertMessage? message = _log.Poll([.. alerts, .. FailedServices.In(view, members)], ends, Now);
+        if (message is null || !_schedule.IsDue(Now, message.IsNew))
         {
             return;
         }
 
-        if (await webhook.PostAsync(message.Text, _stop.Token) is { } reason)
+        PostFailure? failure = await webhook.PostAsync(message.Text, _stop.Token);
+        _schedule.Note(failure, Now);
+        if (failure is null)
         {
-            _failedAt = Now;
-            _problems.Report(AlertProblems.WebhookFailing.Raise("", reason));
-        }
-        else
-        {
-            _failedAt = null;
             _log.Confirm(message, Now);
+        }
+        else if (failure.MayBeAboutContent)
+        {
+            _log.Refuse(message);
         }
     }
 

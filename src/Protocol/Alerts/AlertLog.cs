@@ -11,8 +11,9 @@ public sealed class AlertLog
     /// <summary>A restart of a daemon or a container is over before this many polls.</summary>
     private const int PollsToBegin = 3;
 
-    /// <summary>With <see cref="LineLengthMax"/>, a message in ASCII fits ntfy's 4,096 bytes.</summary>
-    private const int LinesMax = 8;
+    /// <summary>A line that was refused this often is also tried with its title alone.</summary>
+    private const int RefusalsToShorten = 2;
+
     private const int LineLengthMax = 450;
     private const int TitleLengthMax = 120;
 
@@ -26,46 +27,71 @@ public sealed class AlertLog
 
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
 
-    public PostedAlerts Posted { get; private set; } = PostedAlerts.None;
+    private PostedAlerts _posted = PostedAlerts.None;
+
+    public PostedAlerts Posted => _posted with
+    {
+        Reporters = [.. _posted.Open.Select(title => (ValueArray<string>)[.. _entries[title].Reporters])],
+    };
+
+    /// <summary>The form in which an alert's title is kept.</summary>
+    public static string TitleOf(string text) => Line(text, TitleLengthMax);
 
     /// <summary>Takes what another sender, or an earlier start of this one, has posted.</summary>
-    public void Adopt(PostedAlerts posted)
+    public void Adopt(PostedAlerts posted, TimeSpan now)
     {
-        if (posted.Version > Posted.Version)
+        if (posted.Version <= _posted.Version)
         {
-            Posted = posted;
-            _entries.Clear();
+            return;
+        }
+
+        _posted = posted;
+        _entries.Clear();
+        foreach ((int index, string title) in posted.Open.Index())
+        {
+            _entries[title] = new(now) { ToldAt = now, Reporters = [.. posted.Reporters.ElementAtOrDefault(index)] };
         }
     }
 
-    /// <param name="silent">The hosts that could not be asked. What they reported last does not end.</param>
     /// <returns>What to post now; it comes again until it is passed to <see cref="Confirm"/>.</returns>
-    public AlertMessage? Poll(IEnumerable<Alert> alerts, IReadOnlySet<string> silent, TimeSpan now)
+    public AlertMessage? Poll(IEnumerable<Alert> alerts, AlertEnds ends, TimeSpan now)
     {
-        ILookup<string, Alert> present = alerts.ToLookup(alert => Line(alert.Title, TitleLengthMax));
-        foreach (string title in present.Select(same => same.Key).Union(Posted.Open).Union(_entries.Keys).ToArray())
+        ILookup<string, Alert> present = alerts.ToLookup(alert => TitleOf(alert.Title));
+        foreach (string title in present.Select(same => same.Key).Union(_entries.Keys).ToArray())
         {
-            Follow(title, [.. present[title]], silent, now);
+            Follow(title, [.. present[title]], ends, now);
         }
 
-        string[] ended = [.. Posted.Open.Where(title => HasEnded(_entries[title], now))];
-        string[] begun = FindBegun(OpenMax - Posted.Open.Length + ended.Length, now);
-        if (begun.Length + ended.Length == 0)
+        string[] ended = [.. _posted.Open.Where(title => HasEnded(_entries[title], now))];
+        string[] begun = FindBegun(OpenMax - _posted.Open.Length, now);
+        string[] due = [.. begun.Union(ended).OrderBy(title => _entries[title].Refusals)];
+        if (due.Length == 0)
         {
             return null;
         }
 
-        string[] lines = [.. begun.Select(title => Describe(_entries[title])), .. ended.Select(EndOf)];
-        IEnumerable<string> shown = lines.Take(LinesMax).Select(line => Line(line, LineLengthMax));
-        int omitted = lines.Length - LinesMax;
-        string rest = omitted > 0 ? $"\nAnd {omitted} more: see 'meshnet status --all'" : "";
-        return new(string.Join('\n', shown) + rest, begun, ended);
+        // What the server has refused goes alone, and after all else, so that it blocks nothing.
+        bool isNew = _entries[due[0]].Refusals == 0;
+        List<string> lines = [];
+        foreach (string title in isNew ? due.TakeWhile(title => _entries[title].Refusals == 0) : due[..1])
+        {
+            string line = LineOf(title, hasBegun: begun.Contains(title));
+            if (!WebhookBody.Fits(string.Join('\n', lines.Append(line))))
+            {
+                break;
+            }
+
+            lines.Add(line);
+        }
+
+        string[] told = due[..lines.Count];
+        return new(string.Join('\n', lines), [.. told.Intersect(begun)], [.. told.Except(begun)]) { IsNew = isNew };
     }
 
     /// <summary>The endpoint has accepted the message.</summary>
     public void Confirm(AlertMessage message, TimeSpan now)
     {
-        Posted = new(Posted.Version + 1, [.. Posted.Open.Except(message.Ended).Union(message.Begun)]);
+        _posted = new(_posted.Version + 1, [.. _posted.Open.Except(message.Ended).Union(message.Begun)]);
         foreach (Entry entry in message.Begun.Select(title => _entries[title]))
         {
             entry.Tell(now);
@@ -77,40 +103,62 @@ public sealed class AlertLog
         }
     }
 
-    private static string Line(string text, int lengthMax)
+    /// <summary>The endpoint has refused the message, perhaps for what one of its lines says.</summary>
+    public void Refuse(AlertMessage message)
     {
-        string line = text.ReplaceLineEndings(" ");
-        return line.Length <= lengthMax ? line : $"{line[..lengthMax]}...";
+        foreach (string title in message.Begun.Concat(message.Ended))
+        {
+            _entries[title].Refusals++;
+        }
     }
 
-    private static string Describe(Entry entry)
+    private static string Line(string text, int lengthMax)
     {
-        string[] hosts = [.. entry.Untold.Select(alert => alert.Host).Where(host => host.Length > 0).Distinct()];
-        string place = hosts.Length == 0 ? "" : $" on {Printable.List(hosts)}";
-        return $"Problem{place}: {entry.Untold.First().Text}";
+        string line = Printable.Of(text.ReplaceLineEndings(" "));
+        return line.Length <= lengthMax
+            ? line
+            : $"{line[..(char.IsHighSurrogate(line[lengthMax - 1]) ? lengthMax - 1 : lengthMax)]}...";
     }
 
     private static bool HasEnded(Entry entry, TimeSpan now) =>
         now - entry.SeenAt >= (entry.EndedAt is null ? Quiet : FlappingQuiet);
 
-    private string EndOf(string title) =>
-        _entries[title].Last is [var last, ..] ? $"No longer a problem: {last.Text}" : $"No longer a problem: {title}";
-
-    private void Follow(string title, Alert[] present, IReadOnlySet<string> silent, TimeSpan now)
+    /// <summary>One line, which fits a post by itself.</summary>
+    private string LineOf(string title, bool hasBegun)
     {
-        bool isOpen = Posted.Open.Contains(title);
+        Entry entry = _entries[title];
+        Alert[] alerts = hasBegun ? [.. entry.Untold] : entry.Last;
+        string[] hosts = [.. alerts.Select(alert => alert.Host).Where(host => host.Length > 0).Distinct()];
+        string lead = (hasBegun, entry.End) switch
+        {
+            (true, _) => hosts.Length == 0 ? "Problem" : $"Problem on {Printable.List(hosts)}",
+            (_, AlertEnd.Gone) => "Not repaired, but gone with its host or its containers",
+            _ => "No longer a problem",
+        };
+        bool isShort = alerts.Length == 0 || (entry.Refusals >= RefusalsToShorten && entry.Refusals % 2 == 0);
+        string whole = $"{lead}: {(isShort ? title : alerts[0].Text)}";
+        string line = Line(whole, LineLengthMax);
+        return WebhookBody.Fits(line) ? line : Line(whole, LineLengthMax / 2);
+    }
+
+    private void Follow(string title, Alert[] present, AlertEnds ends, TimeSpan now)
+    {
+        bool isOpen = _posted.Open.Contains(title);
         present = [.. present.Where(alert => isOpen || !alert.IsExplained)];
         if (!_entries.TryGetValue(title, out Entry? entry))
         {
-            entry = new(now) { ToldAt = isOpen ? now : null };
+            entry = new(now);
             _entries[title] = entry;
         }
 
+        entry.End = isOpen && present.Length == 0 ? ends.Judge(title, entry.Reporters) : AlertEnd.Unseen;
         if (present.Length > 0)
         {
+            IEnumerable<string> hosts = present.Select(alert => alert.Host).Where(host => host.Length > 0);
+            entry.Reporters = [.. entry.Reporters.Where(ends.IsSilent).Union(hosts).Order(StringComparer.Ordinal)];
             entry.See(present, now);
         }
-        else if (isOpen && entry.Last.Length > 0 && entry.Last.All(alert => silent.Contains(alert.Host)))
+        else if (isOpen && entry.End == AlertEnd.Unseen)
         {
             entry.SeenAt = now;
         }
@@ -134,7 +182,7 @@ public sealed class AlertLog
                where one.Value.Polls >= (one.Value.SeenAt == now ? PollsToBegin - 1 : PollsToBegin)
                select one.Key,
         ];
-        string[] fitting = [.. lasting.Except(Posted.Open).Take(room), .. lasting.Intersect(Posted.Open)];
+        string[] fitting = [.. lasting.Except(_posted.Open).Take(room), .. lasting.Intersect(_posted.Open)];
         return fitting.Any(title => _entries[title].Polls >= PollsToBegin) ? fitting : [];
     }
 
@@ -145,6 +193,14 @@ public sealed class AlertLog
         public Alert[] Last { get; private set; } = [];
 
         public IEnumerable<Alert> Untold => Last.Where(alert => !_toldHosts.Contains(alert.Host));
+
+        /// <summary>The hosts that have it, and those that had it when they last answered.</summary>
+        public string[] Reporters { get; set; } = [];
+
+        public AlertEnd End { get; set; }
+
+        /// <summary>How many posts with its line the server has refused.</summary>
+        public int Refusals { get; set; }
 
         /// <summary>How many polls have found something that is not posted yet.</summary>
         public int Polls { get; set; }
@@ -173,10 +229,15 @@ public sealed class AlertLog
             _toldHosts.UnionWith(Last.Select(alert => alert.Host));
             ToldAt = now;
             Polls = 0;
+            Refusals = 0;
         }
     }
 }
 
 /// <param name="Begun">The titles of the alerts that it tells of.</param>
 /// <param name="Ended">The titles of those whose end it tells.</param>
-public sealed record AlertMessage(string Text, string[] Begun, string[] Ended);
+public sealed record AlertMessage(string Text, string[] Begun, string[] Ended)
+{
+    /// <summary>The server has refused none of its lines before.</summary>
+    public bool IsNew { get; init; }
+}

@@ -9,6 +9,7 @@ public static class AlertProblems
         Remedy.Inspect("meshnet webhook test"))
     {
         Help = "Check the setting `webhook`, and that the host reaches that server. Another host with the same URL "
-            + "takes over. The problem ends with the next post that succeeds, or 5 minutes after the last attempt.",
+            + "takes over. The problem ends with the next post that succeeds, or 5 minutes after the pause that "
+            + "follows the last attempt.",
     };
 }

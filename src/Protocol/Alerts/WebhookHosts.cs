@@ -10,6 +10,9 @@ public sealed record WebhookHosts(string Fingerprint)
     /// <summary>A host's attribute with its <see cref="PostedAlerts"/>.</summary>
     public const string PostedAttribute = "webhook-posted";
 
+    /// <summary>A host's attribute with its <see cref="PostedAlerts.Reporters"/>.</summary>
+    public const string ReportersAttribute = "webhook-reporters";
+
     private const string Failing = " failing";
 
     public static bool AreAny(MeshView view) => view.Nodes.Keys.Any(host => view.AttributeOf(host, Attribute) != "");
@@ -20,7 +23,9 @@ public sealed record WebhookHosts(string Fingerprint)
         || view.AttributeOf(host, Attribute).StartsWith(Fingerprint, StringComparison.Ordinal));
 
     public IEnumerable<PostedAlerts> Posted(MeshView view) =>
-        In(view).Select(host => PostedAlerts.Parse(view.AttributeOf(host, PostedAttribute)));
+        from host in In(view)
+        let posted = PostedAlerts.Parse(view.AttributeOf(host, PostedAttribute))
+        select posted.WithReporters(view.AttributeOf(host, ReportersAttribute));
 
     /// <summary>The live host with the lowest id, but one that is quarantined or cannot post comes last.</summary>
     public NodeId Sender(MeshView view, MembershipView members) => In(view)

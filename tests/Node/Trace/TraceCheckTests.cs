@@ -206,6 +206,26 @@ public sealed class TraceCheckTests
         TraceCheck.Evaluate(new("host1", from), new("host2", to, "no answer")).FirstOrDefault(step => step.Fault is not null);
 
     /// <summary>The container heard nothing, so the ways between the hosts were tried.</summary>
+    [Theory]
+    [InlineData("none")]
+    [InlineData("direct")]
+    public void A_dead_host_is_named_instead_of_its_silent_tunnel(string kind)
+    {
+        TraceHalf web = Tunnelled(Web);
+        TraceUnderlay underlay = web.Underlay! with
+        {
+            Tunnel = web.Underlay.Tunnel! with { Answers = false },
+            Path = new(kind, Tunnelled: true, "", null, "open the port, or allow clear text"),
+        };
+        TraceAnswer from = new("host1", web with { Probe = Silent, Underlay = underlay });
+
+        TraceStep[] faults =
+            [.. TraceCheck.Evaluate(from, new("host2", null) { IsDead = true }).Where(step => step.Fault is not null)];
+
+        Assert.StartsWith("host2 is unreachable", faults[0].Fault!.What, StringComparison.Ordinal);
+        Assert.DoesNotContain("clear text", string.Join<TraceStep>(' ', faults), StringComparison.Ordinal);
+    }
+
     private static TraceHalf Tried(TraceHalf half, PathRow paths) => half with { Probe = Silent, Underlay = half.Underlay! with { Paths = paths } };
 
     private static TraceHalf Half(string name, string peer, int own, int other, string subnet = "10.0.0.")

@@ -13,6 +13,8 @@ public sealed class AlertFuzzTests
         {
             PostedAlerts posted = PostedAlerts.Parse(Damage(random, "7\nno-path a\nhost-unreachable b"u8));
             Assert.Equal(posted, PostedAlerts.Parse($"{posted}"));
+            ValueArray<ValueArray<string>> reporters = posted.WithReporters(Damage(random, "7\na\tb\n"u8)).Reporters;
+            Assert.True(reporters.IsEmpty || reporters.Length == posted.Open.Length);
             if (CrashedContainer.Parse(Damage(random, "abc\tweb1\t137\tdemo\tweb"u8)) is { } crashed)
             {
                 Assert.Equal(crashed.ExitCode, CrashedContainer.Parse($"{crashed}")?.ExitCode);

@@ -6,7 +6,9 @@ public sealed class AlertLogTests
 {
     private readonly List<string> _posts = [];
     private readonly HashSet<string> _silent = [];
+    private readonly HashSet<string> _removed = [];
     private AlertLog _log = new();
+    private Func<string, bool> _isRefused = _ => false;
     private TimeSpan _now;
     private bool _isAccepted = true;
 
@@ -47,9 +49,7 @@ public sealed class AlertLogTests
     public void The_next_sender_repeats_nothing_and_posts_the_end()
     {
         Poll(3, Down("a"));
-        PostedAlerts posted = PostedAlerts.Parse($"{_log.Posted}");
-        _log = new();
-        _log.Adopt(posted);
+        HandOver();
         Poll(30, Down("a"));
         Poll(4);
 
@@ -71,12 +71,50 @@ public sealed class AlertLogTests
     [Fact]
     public void A_silent_host_keeps_its_problem_and_another_that_gets_it_later_is_posted()
     {
-        Poll(3, Down("a"));
+        Poll(3, Full("a"));
         _silent.Add("a");
         Poll(30);
-        Poll(9, Down("b"));
+        Poll(9, Full("b"));
+        Poll(30);
 
-        Assert.Equal(["Problem on a: c is down", "Problem on b: c is down"], _posts);
+        Assert.Equal(["Problem on a: disk is full", "Problem on b: disk is full"], _posts);
+    }
+
+    [Theory]
+    [InlineData(false, "No longer a problem: store-unwritable")]
+    [InlineData(true, "Not repaired, but gone with its host or its containers: store-unwritable")]
+    public void A_dead_senders_own_problem_ends_only_when_it_answers_or_is_removed(bool isRemoved, string end)
+    {
+        Poll(3, Full("a"));
+        _silent.UnionWith(["a", "c"]);
+        HandOver();
+        Poll(30);
+        Assert.Single(_posts);
+
+        _ = isRemoved ? _removed.Add("a") : _silent.Remove("a");
+        Poll(4);
+
+        Assert.Equal(end, _posts[^1]);
+    }
+
+    [Fact]
+    public void A_removed_host_has_not_become_reachable()
+    {
+        Poll(3, Down("a"));
+        _removed.Add("c");
+        Poll(4);
+
+        Assert.StartsWith("Not repaired, but gone", _posts[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_line_that_the_server_refuses_blocks_no_other_and_is_sent_shorter()
+    {
+        Alert odd = new("egress-list-invalid app", "a", "an odd label");
+        _isRefused = text => text.Contains("odd", StringComparison.Ordinal);
+        Poll(9, odd, Full("a"));
+
+        Assert.Equal(["Problem on a: disk is full", "Problem on a: egress-list-invalid app"], _posts);
     }
 
     [Fact]
@@ -91,23 +129,50 @@ public sealed class AlertLogTests
         Assert.Equal(["Problem: db is down", "Problem on a: rejoin c"], _posts);
     }
 
-    [Fact]
-    public void A_storm_stays_within_the_limits()
+    [Theory]
+    [InlineData("x")]
+    [InlineData("&")]
+    [InlineData("語")]
+    [InlineData("😀")]
+    public void A_storm_stays_within_the_limits_and_no_line_is_left_out(string character)
     {
-        Poll(9, [.. Enumerable.Range(0, 500).Select(number => new Alert($"{number}", "a", new('x', 9000)))]);
+        string text = string.Concat(Enumerable.Repeat(character, 9000));
+        Poll(90, [.. Enumerable.Range(0, 500).Select(number => new Alert($"{number}", "a", text))]);
 
-        Assert.InRange(Assert.Single(_posts).Length, 1, 4096);
+        Assert.All(_posts, post => Assert.True(WebhookBody.Fits(post)));
+        Assert.Equal(AlertLog.OpenMax, _posts.Sum(post => post.Split('\n').Length));
         Assert.Equal(AlertLog.OpenMax, _log.Posted.Open.Length);
     }
 
     private static Alert Down(string seenBy) => new("host-unreachable c", seenBy, "c is down");
 
+    private static Alert Full(string host) => new("store-unwritable", host, "disk is full");
+
+    private void HandOver()
+    {
+        PostedAlerts posted = PostedAlerts.Parse($"{_log.Posted}").WithReporters(_log.Posted.DescribeReporters());
+        _log = new();
+        _log.Adopt(posted, _now);
+    }
+
     private void Poll(int times, params Alert[] alerts)
     {
+        string[] hosts = [.. "abc".Select(host => $"{host}").Except(_removed)];
+        AlertEnds ends =
+            new(AlertMesh.View(hosts), AlertMesh.Members(hosts), hosts.Except(_silent).ToHashSet(), _removed);
         for (int poll = 0; poll < times; poll++)
         {
             _now += TimeSpan.FromSeconds(10);
-            if (_log.Poll(alerts, _silent, _now) is { } message && _isAccepted)
+            if (_log.Poll(alerts, ends, _now) is not { } message || !_isAccepted)
+            {
+                continue;
+            }
+
+            if (_isRefused(message.Text))
+            {
+                _log.Refuse(message);
+            }
+            else
             {
                 _posts.Add(message.Text);
                 _log.Confirm(message, _now);
