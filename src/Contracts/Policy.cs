@@ -13,6 +13,9 @@ public sealed record PolicyRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LetsOut { get; init; }
 
+    /// <summary>The ways by which clients from outside the mesh reach the container.</summary>
+    public ImmutableArray<OutsideRow> Outside { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>The label has an invalid entry, so it allows less than was meant. A problem names the entry.</summary>
     public bool Invalid { get; init; }
 
@@ -23,7 +26,11 @@ public sealed record PolicyRow(
     public bool IsExit { get; init; }
 }
 
-/// <param name="From">The sending container, or its MAC if it is unknown.</param>
+/// <param name="Way">Such as "published port 8080/tcp".</param>
+/// <param name="Allows">"anybody", "nobody", or the allow rules that apply there.</param>
+public sealed record OutsideRow(string Way, string Allows);
+
+/// <param name="From">The sending container, its MAC if it is unknown, or an outside address.</param>
 /// <param name="What">"tcp/5432", or "ping".</param>
 public sealed record RefusedRow(string From, string What, long Packets)
 {

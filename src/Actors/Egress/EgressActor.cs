@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MeshNet.Actors.Dns;
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
@@ -31,6 +32,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private readonly EgressSettings _settings;
     private readonly MeshNodeParts _parts;
     private readonly EgressRecorder _recorder;
+    private readonly InboundPlanner _inbound = new();
     private readonly List<LookupEvent> _waiting = [];
     private readonly List<IActorRef> _joiners = [];
 
@@ -56,6 +58,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         _parts = parts;
         _recorder = new(kernel, Context.System.Scheduler);
         Receive<LocalContainers>(OnContainers);
+        ReceiveNewest<InspectedContainers>(OnInspected);
         Receive<ProcessHeld>(OnHeld);
         Receive<ContainerJoining>(OnJoining);
         Receive<BridgeReady>(ready => EnforceSoon(ready.Asker));
@@ -74,6 +77,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private bool HoldsNewLinks =>
         !_settings.IsDryRun && (_inheritsHold || _local!.All.Any(one => one.IsStarting && one.NeedsRules));
 
+    private string Rules => _local!.All.Any(one => one.MayGuardPorts) ? "the container's rules" : "the egress list";
+
     private bool IsNeeded => !_settings.ExitFor.Rules.IsEmpty
         || !_filtered.IsEmpty
         || _inheritsHold
@@ -91,6 +96,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<LookupEvent>(Self);
         Context.System.EventStream.Subscribe<ProcessHeld>(Self);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         LocalContainersActor.Subscribe(Context);
         _parts.Membership.Tell(new GetMembershipView());
     }
@@ -161,6 +167,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             needsTransit ? exits.Transit : null)
         {
             Starts = _starts,
+            Inbound = _inbound.Plan(_local, _inheritsHold),
             Routed = [.. listed.SelectMany(one => one.Routed).DistinctBy(one => (one.Network, one.Mac))],
             Endpoints = [.. _containers.SelectMany(one => one.Endpoints)],
             Gated = [.. SandboxesOf(one => !_settings.IsDryRun && IsGated(one))],
@@ -188,6 +195,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Reconcile(pass);
         Record(reading);
         _filtered = [.. _filtered.Union(Applied?.Filtered.Select(one => one.Link.Index) ?? [])];
+        _filtered = [.. _filtered.Union(Applied?.Inbound.Links.Select(one => one.Link.Index) ?? [])];
         EgressList offer = (_site ?? EgressSite.Empty).WithResolvers(_settings.ExitFor);
         Announce(view, ExitHosts.Offer, offer.Rules.IsEmpty ? "" : $"{offer}");
         Announce(view, HasLists, _containers.IsEmpty ? "" : "true");
@@ -273,6 +281,14 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Coalesce(Pass.Change);
     }
 
+    private void OnInspected(InspectedContainers inspected)
+    {
+        if (_inbound.Follow(inspected, _local))
+        {
+            Coalesce(Pass.Change);
+        }
+    }
+
     private void OnJoining(ContainerJoining joining)
     {
         if (_local is null || View is null)
@@ -322,7 +338,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         }
 
         object reply = Faults.FirstOrDefault(fault => fault.Object == KernelObject.Rules) is { } failure
-            ? new Refused($"the egress list cannot be enforced: {failure.Message}", RefusalCode.StepFailed)
+            ? new Refused($"{Rules} cannot be enforced: {failure.Message}", RefusalCode.StepFailed)
             : Acknowledged.Instance;
         _joiners.ForEach(joiner => joiner.Tell(reply));
         _joiners.Clear();
@@ -441,7 +457,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         IEnumerable<EgressContainer> containers = _containers.Select(
             one => one with { Learned = [.. one.Links.SelectMany(link => _kernel.LearnedBy(link.Index))] });
         LocalContainers local = _local ?? LocalContainers.None;
-        Sender.Tell(new EgressStatus([.. containers], local, _site ?? EgressSite.Empty, _settings.IsDryRun));
+        EgressStatus status = new([.. containers], local, _site ?? EgressSite.Empty, _settings.IsDryRun);
+        Sender.Tell(status with { Inbound = Applied?.Inbound ?? InboundPlan.None });
     }
 
     private void Announce(MeshView view, string attribute, string value)

@@ -79,7 +79,9 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
                 ConnectionRecord.Lookup, name.Value, time.Now);
         return
         [
-            .. counts.Where(count => !IsLookup(count, site)).Select(count => RecordOf(count, view, site, paths)),
+            .. counts.Where(count => !count.IsInbound && !IsLookup(count, site))
+                .Select(count => RecordOf(count, view, site, paths)),
+            .. counts.Where(count => count.IsInbound).SelectMany(RefusalOf),
             .. lookups,
         ];
     }
@@ -105,6 +107,19 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
             where learned.Address.Equals(address) && !asked.Any(name => DomainPattern.Matches(learned.Pattern, name))
             select learned.Pattern);
     }
+
+    /// <summary>The address that a proxy gives its client would only mislead.</summary>
+    private IEnumerable<ConnectionRecord> RefusalOf(EgressCount count) =>
+        from container in _counted
+        where container.Links!.Links.Any(link => link.Index == count.LinkIndex)
+        let isHidden = ReservedRange.Hosts.Contains(count.To) || count.To.Equals(TransitAddresses.V4.Gateway)
+        let client = isHidden ? "a proxy's client" : $"{count.To}"
+        select new ConnectionRecord(
+            container.AsOwner, ConnectionDirection.Inbound, count.Outcome, client, count.What, count.Packets,
+            time.Now - count.Age)
+        {
+            Network = container.Networks.FirstOrDefault()?.Name ?? "",
+        };
 
     private ConnectionRecord RecordOf(EgressCount count, MeshView view, EgressSite site, Lazy<HostPaths> paths)
     {

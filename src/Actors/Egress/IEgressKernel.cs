@@ -42,4 +42,7 @@ public interface IEgressKernel : IBlockingAdapter
 public sealed record GetEgressStatus;
 
 public sealed record EgressStatus(
-    ImmutableArray<EgressContainer> Containers, LocalContainers Local, EgressSite Site, bool IsDryRun);
+    ImmutableArray<EgressContainer> Containers, LocalContainers Local, EgressSite Site, bool IsDryRun)
+{
+    public InboundPlan Inbound { get; init; } = InboundPlan.None;
+}

@@ -4,6 +4,7 @@ using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transit;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Ingress;
 
@@ -115,6 +116,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         {
             Exclusion = ExclusionOf(service),
             Containers = [.. _backends.ContainersOf(service)],
+            Guarded = [.. GuardedPortsOf(service).Distinct()],
         };
     }
 
@@ -180,6 +182,12 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         .Concat(_refusals.Count == 0 ? [] : [IngressProblems.ConnectionLimit.Raise(
             "", (limit: _refusals.Limit.ToString(CultureInfo.InvariantCulture), count: _refusals.Count.ToString(CultureInfo.InvariantCulture)))])
         .Concat(_whyProxied is null ? [] : [IngressProblems.Ipv6Proxied.Raise("", _whyProxied)]);
+
+    private static IEnumerable<GuardedPort> GuardedPortsOf(IngressService service) =>
+        from member in service.Members
+        let outside = OutsideRules.Of(member.Endpoint.Record.Allow)
+        where outside is not null
+        select new GuardedPort(outside.Rules, member.Port.ContainerPort);
 
     private IngressRoute WithIpv6(IngressRoute route, Ipv6Listener[] listeners)
     {
@@ -315,7 +323,10 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         ];
 
         IEnumerable<IngressFinding> findings = _backends.Rechecked.Select(Diagnosis.ReportOn).OfType<IngressFinding>();
-        return new(isAtAdvertised ? open : [])
+
+        // A host without a transit link would hide its clients' addresses behind its own.
+        IEnumerable<PortRange> guarded = ports.Where(one => !one.Route.Guarded.IsEmpty).Select(one => one.Route.Ports);
+        return new(isAtAdvertised ? [.. open.Except(guarded)] : [])
         {
             Ipv6Ports = ipv6,
             Ipv6Addresses = ipv6.IsEmpty ? [] : [.. _ipv6!.Addresses.Take(IngressRecord.AddressesMax)],

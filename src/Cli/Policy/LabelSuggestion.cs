@@ -33,7 +33,8 @@ public static class LabelSuggestion
         ConnectionRow[] seen = [.. all.Where(row => row.Allowed).Except(pings)];
         PresentRule[] present = PresentRule.Of(replicas);
         ConnectionRow[] allowed = [.. seen.Where(IsUncovered)];
-        PresentRule[] unused = [.. present.Where(rule => !all.Any(row => row.Allowed && rule.Covers(row)))];
+        PresentRule[] unused =
+            [.. present.Where(rule => !rule.IsOutside && !all.Any(row => row.Allowed && rule.Covers(row)))];
         EgressList[] lists = [.. replicas.Select(one => one.Egress).OfType<string>().Select(EgressList.Parse)];
         string allow = Label(isInbound: true, present, allowed);
         string egress = Label(isInbound: false, present, allowed);
@@ -77,7 +78,7 @@ public static class LabelSuggestion
 
         string? Narrower(string label, bool isInbound)
         {
-            string needed = Label(isInbound, [], seen);
+            string needed = Label(isInbound, present.Where(rule => rule.IsOutside), seen);
             string used = Label(isInbound, present.Except(unused), allowed);
             bool isWider = used.Split(", ").Except(needed.Split(", ")).Any();
             return isWider ? $"enough for what was seen: {label}: '{needed}'" : null;

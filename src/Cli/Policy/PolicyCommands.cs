@@ -26,7 +26,11 @@ public static class PolicyCommands
 
     private static Command Explaining(CliContext context)
     {
-        Argument<string> from = new("FROM") { Description = "A container by name, NAME.NETWORK, address or id, on any host" };
+        Argument<string> from = new("FROM")
+        {
+            Description = "A container by name, NAME.NETWORK, address or id, on any host; "
+                + "or an outside client's address",
+        };
         Argument<string> to = new("TO") { Description = "Another container on its network, an outside address or a domain name" };
         Argument<string?> port = new("PORT")
         {
@@ -78,6 +82,18 @@ public static class PolicyCommands
         if (inbound.Length > 0 || outbound.Length == 0)
         {
             PrintTable(output, "ALLOWS", inbound);
+        }
+
+        string[][] ways =
+        [
+            .. inbound.SelectMany(row => row.Outside.Select(way => (row.Container, way)))
+                .Distinct()
+                .Select(one => new[] { one.Container, one.way.Way, one.way.Allows }),
+        ];
+        if (ways.Length > 0)
+        {
+            output.WriteLine();
+            Table.Print(output, ["CONTAINER", "OPEN TO THE OUTSIDE AT", "FOR"], ways);
         }
 
         if (outbound.Length > 0)

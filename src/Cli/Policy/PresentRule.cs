@@ -8,6 +8,9 @@ namespace MeshNet.Cli.Policy;
 /// <param name="Ports">Null for all traffic.</param>
 internal sealed record PresentRule(bool IsInbound, string Peer, PortRange? Ports, Predicate<ConnectionRow> HasPeer)
 {
+    /// <summary>It admits an outside address. Such connections are not recorded, so they cannot be missed.</summary>
+    public bool IsOutside => IsInbound && AllowAddress.IsMeant(Peer);
+
     /// <summary>The rules of ended containers count only if none runs: the user may have removed some since.</summary>
     public static PresentRule[] Of(ContainerAccess[] replicas)
     {

@@ -11,6 +11,9 @@ public interface IFeatureTrace
     /// <summary>How the command's help names this kind of destination.</summary>
     string Usage { get; }
 
+    /// <summary>It traces from an address outside the mesh instead, which <see cref="Usage"/> names.</summary>
+    bool StartsOutside => false;
+
     /// <param name="from">A container, or <see cref="TraceTarget.ThisHost"/>.</param>
     /// <returns>Null if the destination is not of this feature's kind.</returns>
     /// <exception cref="ControlException">The destination is of that kind, but cannot be traced.</exception>

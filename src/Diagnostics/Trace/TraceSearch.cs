@@ -20,7 +20,9 @@ public static class TraceSearch
         TraceTarget target = TraceTarget.Parse(to);
         bool isContainer = Matches(view, target.Name).Any(found => !found.Endpoint.IsHost);
         bool isFromHost = from == TraceTarget.ThisHost;
-        foreach (IFeatureTrace feature in isFromHost || !isContainer ? features : [])
+        bool isFromOutside = FindOutsider(view, from) is not null;
+        IEnumerable<IFeatureTrace> fitting = features.Where(one => one.StartsOutside == isFromOutside);
+        foreach (IFeatureTrace feature in isFromHost || isFromOutside || !isContainer ? fitting : [])
         {
             if (feature.FindEnds(view, from, target) is { } ends)
             {
@@ -37,6 +39,29 @@ public static class TraceSearch
 
     /// <summary>Whether the text stands for an endpoint.</summary>
     public static bool IsKnown(MeshView view, string text) => Matches(view, text).Length > 0;
+
+    /// <returns>Null unless the text is an address that is in none of the mesh's networks.</returns>
+    public static IPAddress? FindOutsider(MeshView view, string text) =>
+        AddressText.Address(text) is { IsIPv4MappedToIPv6: false } address
+        && !view.Networks.Values.Any(network => !network.IsIpamOnly && network.Record.HolderOf(address) is not null)
+            ? address
+            : null;
+
+    /// <summary>All endpoints of a container, or of a service's containers.</summary>
+    /// <exception cref="ControlException">There is none.</exception>
+    public static (NetworkView Network, EndpointView Endpoint)[] FindContainer(MeshView view, string text)
+    {
+        HashSet<EndpointId> matches = [.. Matches(view, text).Select(found => found.Endpoint.Id)];
+        Found[] all = [.. All(view)];
+        HashSet<string> ids =
+            [.. all.Where(one => matches.Contains(one.Endpoint.Id)).Select(one => one.Endpoint.Record.ContainerId)];
+        ids.Remove("");
+        IEnumerable<Found> found =
+            all.Where(one => matches.Contains(one.Endpoint.Id) || ids.Contains(one.Endpoint.Record.ContainerId));
+        return matches.Count > 0
+            ? [.. found.Select(one => (one.Network, one.Endpoint))]
+            : throw NoPair(view, (text, []), (text, []));
+    }
 
     /// <summary>A container by any of its endpoints; of a service, one container.</summary>
     public static EndpointView FindOne(MeshView view, string text) =>

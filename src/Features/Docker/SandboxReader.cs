@@ -54,6 +54,7 @@ internal sealed class SandboxReader(GatewayHost host, EngineDirectories director
         {
             Links = [.. ports.Distinct(), .. links.Links],
             GatewayAddresses = [.. translated.Select(one => one.Outside), .. links.GatewayAddresses],
+            Addresses = [.. translated.Select(one => new LinkAddress(one.Port.Index, one.Outside)), .. links.Addresses],
         };
     }
 

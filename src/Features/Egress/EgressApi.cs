@@ -21,11 +21,7 @@ internal sealed class EgressApi(IMeshControl control) : IFeatureRoutes
         $"egress/{endpoint}/{Uri.EscapeDataString(address)}?port={Uri.EscapeDataString(port)}";
 
     /// <returns>Null unless the text is an address outside of the mesh's networks.</returns>
-    public static IPAddress? FindOutside(MeshView view, string text) =>
-        AddressText.Address(text) is { IsIPv4MappedToIPv6: false } address
-        && !view.Networks.Values.Any(network => !network.IsIpamOnly && network.Record.HolderOf(address) is not null)
-            ? address
-            : null;
+    public static IPAddress? FindOutside(MeshView view, string text) => TraceSearch.FindOutsider(view, text);
 
     /// <returns>Null unless the text is a domain name that is not the mesh's, nor in one of its networks.</returns>
     public static string? FindName(MeshView view, string text)

@@ -17,6 +17,6 @@ public static class EgressFeature
     };
 
     private static FeatureActor Open(HostResources host) => EgressActor.Feature(
-        new EgressKernel(host.Gateway),
+        new EgressKernel(host.Gateway, host.Ports.Clients),
         new(host.Settings.ExitFor, host.Settings.Driver.IsPolicyDryRun));
 }

@@ -2,6 +2,7 @@ using MeshNet.Actors.Egress;
 using MeshNet.Dns;
 using MeshNet.Docker.Engine;
 using MeshNet.Features.Docker;
+using MeshNet.Features.Ports;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Nftables;
@@ -10,7 +11,7 @@ using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.Egress;
 
-internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
+internal sealed class EgressKernel(GatewayHost host, ClientCheck proxy) : IEgressKernel
 {
     private readonly EgressHost _rules = new(host, TimeProvider.System, SandboxReader.Open);
     private readonly SavedRulesets _saved = new(SavedRulesets.Usual);
@@ -28,9 +29,17 @@ internal sealed class EgressKernel(GatewayHost host) : IEgressKernel
 
     public IReadOnlyCollection<LearnedAddress> LearnedBy(int link) => _rules.LearnedBy(link);
 
-    public KernelResult Reconcile(EgressPlan plan, bool comparesAll) => _rules.Ensure(plan, comparesAll);
+    public KernelResult Reconcile(EgressPlan plan, bool comparesAll)
+    {
+        proxy.Follow(plan.Inbound);
+        return _rules.Ensure(plan, comparesAll);
+    }
 
-    public KernelResult Remove() => _rules.Remove();
+    public KernelResult Remove()
+    {
+        proxy.Follow(InboundPlan.None);
+        return _rules.Remove();
+    }
 
     public EgressSite ReadSite()
     {

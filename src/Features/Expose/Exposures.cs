@@ -46,6 +46,11 @@ internal sealed class Exposures(IMeshAccess presence) : IExposures
         IPAddress? address = request.Address.Length == 0 ? null
             : AddressText.Address(request.Address) ?? throw ControlException.BadRequest($"'{request.Address}' is not an IP address: give one like 10.0.0.9, or none");
         (ImmutableArray<AllowRule> Rules, string? Problem)? allow = request.Allow is null ? null : AllowLabel.Read(request.Allow);
+        if (AllowAddress.IsMeant(request.Allow ?? ""))
+        {
+            throw ControlException.BadRequest("--allow takes no addresses: name the containers, as in 'from:web 80'");
+        }
+
         return allow?.Problem is { } problem ? throw ControlException.BadRequest($"--allow {problem}") : new(request.Network, address, allow?.Rules);
     }
 

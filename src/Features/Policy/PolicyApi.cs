@@ -3,6 +3,7 @@ using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Http;
+using MeshNet.Diagnostics.Trace;
 using MeshNet.Protocol.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -29,7 +30,7 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
             .Describe("Lists this host's containers that have a policy, and the packets denied");
         JsonRoutes.Get(writing, "/meshnet/policy/{from}/{to}", ModelJson.Default.PolicyAnswer, ExplainAsync, "port")
             .Describe(
-                "Says whether one container may connect to another, and why",
+                "Says whether a container, or an outside address, may connect to a container, and why",
                 RouteParameter.From,
                 RouteParameter.To,
                 new("port", "A port of the second container", "53/udp") { IsRequired = true });
@@ -104,6 +105,12 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
         string to = JsonRoutes.Value(context, "to");
         string port = context.Request.Query["port"].ToString();
         CancellationToken cancellation = context.RequestAborted;
+        MeshView view = await control.ViewAsync(cancellation);
+        if (TraceSearch.FindOutsider(view, from) is { } client)
+        {
+            return OutsideQuestion.Answer(view, client, to, port);
+        }
+
         foreach (IFeaturePolicy part in Parts)
         {
             if (await part.ExplainAsync(control, from, to, port, cancellation) is { } answer)
@@ -112,7 +119,7 @@ internal sealed class PolicyApi(IMeshControl control) : IFeatureRoutes, IDisposa
             }
         }
 
-        return PolicyQuestion.Answer(await control.ViewAsync(cancellation), from, to, port);
+        return PolicyQuestion.Answer(view, from, to, port);
     }
 
     private async Task<RefusalReport> RefusalsAsync(CancellationToken cancellation)

@@ -17,6 +17,7 @@ public static class PolicyFeature
         Metrics = Observe,
         Service = mesh => new MeshPolicy(mesh),
         Routes = control => new PolicyApi(control),
+        Trace = new OutsideTrace(),
         Commands = (root, context) => root.Add(PolicyCommands.Create(context)),
     };
 

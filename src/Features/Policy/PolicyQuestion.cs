@@ -107,7 +107,7 @@ public static class PolicyQuestion
         null when network.Record.DriverOptions.Icc =>
             $"network {network.Record.Name} has a policy's label, which closes it, and {name} has none of its own",
         null => $"network {network.Record.Name} has icc=false, and {name} has no label {EngineNames.AllowLabel}",
-        { IsEmpty: true } when called.Record.Labels.Find(ContainerLabels.MisspeltAllow) is { } wrong =>
+        _ when called.Record.Labels.Find(ContainerLabels.MisspeltAllow) is { } wrong =>
             $"{name} has the label {Printable.Of(wrong)}, which looks like a misspelt {EngineNames.AllowLabel} and so "
                 + "allows nothing",
         { IsEmpty: true } => $"the label {EngineNames.AllowLabel} of {name} allows nothing",

@@ -14,7 +14,7 @@ namespace MeshNet.Features.Policy;
 internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedConnections history)
 {
     /// <limit of="Management" beyond="the smallest counts are left out">
-    /// Refused egress destinations of a container in <c>policy ls</c> and the metrics
+    /// Refused senders, and egress destinations, of a container in <c>policy ls</c> and the metrics
     /// </limit>
     public const int RefusalsMax = 50;
 
@@ -42,6 +42,14 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
     }
 
     private static bool IsAllowed(ConnectionRecord record) => record.Outcome == ConnectionOutcome.Allowed;
+
+    private static ImmutableArray<OutsideRow> ToRows(IEnumerable<OutsideWay> ways) =>
+        [.. ways.Select(way => new OutsideRow(way.Name, way.Rules?.ToString() ?? "anybody"))];
+
+    /// <summary>Such as a macvlan.</summary>
+    private static IEnumerable<OutsideWay> WaysPastTheHost(LocalContainer? container) =>
+        (container?.Links?.Unfilterable ?? [])
+            .Select(name => new OutsideWay($"interface {Printable.Of(name)}", container!.Labels?.Outside));
 
     private static ImmutableArray<RefusedRow> Outward(IEnumerable<ConnectionRecord> records) =>
     [
@@ -109,9 +117,24 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         {
             LetsIn = policy.FollowsEgressLists(endpoint)
                 ? ["what the containers' egress lists allow"]
-                : [.. (endpoint.Record.Allow ?? []).Select(rule => rule.ToString())],
+                : [.. AllowAddress.Written(endpoint.Record.Allow).Select(rule => rule.ToString())],
+            Outside = ToRows(OutsideWay.Of(network, endpoint).Union(WaysPastTheHost(egress.Local.With(endpoint.Id)))),
             Invalid = Problems.Any(one =>
                 one.Type == LabelProblems.EntryIgnored && one.Subject == $"{endpoint.Name} {EngineNames.AllowLabel}"),
+        };
+
+    /// <summary>The containers without a mesh network that have an allow rule with an address.</summary>
+    private IEnumerable<PolicyRow> Unattached() =>
+        from container in egress.Local.Unattached
+        let rules = container.Labels?.Outside
+        where rules is not null
+        let guarded = egress.Inbound.Containers.FirstOrDefault(one => one.Endpoints.Contains(container.Endpoints[0]))
+        let ports = (guarded?.Published ?? []).Select(port => OutsideWay.Published($"{port.OnHost}", rules))
+        select Row("", container.Name) with
+        {
+            LetsIn = [.. rules.Rules.Select(rule => rule.ToString())],
+            Outside = ToRows(ports.Union(WaysPastTheHost(container))),
+            Invalid = AllowLabel.Read(container.Labels!.Allow!).Problem is not null,
         };
 
     private IEnumerable<PolicyRow> InboundRows()
@@ -121,8 +144,8 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
                 one => (one.Network, one.Owner.Name),
                 one => new RefusedRow(one.Peer, one.What, one.Count) { Last = one.Last });
         IEnumerable<PolicyRow> ended = refused.Select(one => Row(one.Key.Network, one.Key.Name) with { Ended = true });
-        return Policies().UnionBy(ended, row => (row.Network, row.Container))
-            .Select(row => row with { Refused = [.. refused[(row.Network, row.Container)]] });
+        return Policies().Concat(Unattached()).UnionBy(ended, row => (row.Network, row.Container))
+            .Select(row => row with { Refused = [.. refused[(row.Network, row.Container)].Take(RefusalsMax)] });
     }
 
     private IEnumerable<PolicyRow> OutboundRows()

@@ -31,9 +31,11 @@ public sealed class HostPorts : IDisposable
         _table = PortTable.Empty.WithPublished(
             new(default, leases.ToImmutableSortedDictionary(lease => lease.Endpoint, lease => lease)));
         _host = host;
-        _sockets = new(host.Namespace);
+        _sockets = new(host.Namespace, Clients);
         _flows = new(host, _table);
     }
+
+    public ClientCheck Clients { get; } = new();
 
     /// <summary>The addresses at which ingress ports open; none for all.</summary>
     public ImmutableArray<IPAddress> IngressAddresses { get; init; } = [];

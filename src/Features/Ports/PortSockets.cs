@@ -11,7 +11,7 @@ internal sealed record PortSocket(PortUse Use, PortRange Range, IPAddress? Addre
 /// The sockets that keep Docker and other programs from MeshNet's ports, and proxy the clients that DNAT cannot serve.
 /// Every error here is the rest of a sentence that starts with the port.
 /// </summary>
-internal sealed class PortSockets(NetworkNamespace host)
+internal sealed class PortSockets(NetworkNamespace host, ClientCheck clients)
 {
     public const string InUse = "is in use by another program: see 'ss -lntup'";
 
@@ -38,7 +38,7 @@ internal sealed class PortSockets(NetworkNamespace host)
 
         try
         {
-            _open[socket] = ProxyListener.Open(host, route, socket.Port, socket.Address);
+            _open[socket] = ProxyListener.Open(host, route, socket.Port, socket.Address, clients);
             return null;
         }
         catch (SocketException missing) when (missing.SocketErrorCode == SocketError.AddressNotAvailable)

@@ -21,13 +21,15 @@ internal sealed class ProxyListener : IDisposable
     private readonly NetworkNamespace _host;
     private readonly Socket _socket;
     private readonly ushort _port;
+    private readonly ClientCheck _clients;
 
     /// <summary>Conntrack has the original port if a whole range is redirected here; null otherwise.</summary>
     private readonly ConntrackOperations? _connections;
     private volatile IngressRoute _route;
 
-    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route, ushort port)
+    private ProxyListener(NetworkNamespace host, Socket socket, IngressRoute route, ushort port, ClientCheck clients)
     {
+        _clients = clients;
         _host = host;
         _socket = socket;
         _route = route;
@@ -44,7 +46,8 @@ internal sealed class ProxyListener : IDisposable
 
     /// <param name="address">Null for all of this host's.</param>
     /// <exception cref="SocketException">The port is not free.</exception>
-    public static ProxyListener Open(NetworkNamespace host, IngressRoute route, ushort port, IPAddress? address)
+    public static ProxyListener Open(
+        NetworkNamespace host, IngressRoute route, ushort port, IPAddress? address, ClientCheck clients)
     {
         bool isTcp = route.Protocol == "tcp";
         Socket socket = Bind(host, route.Protocol, address, port);
@@ -55,7 +58,7 @@ internal sealed class ProxyListener : IDisposable
                 socket.Listen(Backlog);
             }
 
-            ProxyListener listener = new(host, socket, route, port);
+            ProxyListener listener = new(host, socket, route, port, clients);
             if (isTcp)
             {
                 Task.Run(listener.AcceptAsync).ObserveLoop("an ingress TCP listener");
@@ -115,7 +118,8 @@ internal sealed class ProxyListener : IDisposable
             ushort port = _connections?.FindOriginalPort(protocol, client, new(local, _port)) ?? _port;
 
             // The operator's own rules may redirect a port from outside the range.
-            return route.TargetsOf(route.Ports.Contains(route.Protocol, port) ? port : _port);
+            port = route.Ports.Contains(route.Protocol, port) ? port : _port;
+            return [.. route.TargetsOf(port).Select(target => _clients.Mark(target, route, client.Address, local))];
         }
         catch (Exception unknown) when (unknown is IOException or ObjectDisposedException)
         {

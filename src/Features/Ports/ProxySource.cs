@@ -18,6 +18,11 @@ internal static class ProxySource
             socket.Ttl = IngressMark.Ttl;
         }
 
+        if (target.AdmitsClient)
+        {
+            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.TypeOfService, IngressMark.Admitted << 2);
+        }
+
         if (!isPrivate && target.IsHere)
         {
             socket.Bind(new IPEndPoint(TransitAddresses.V4.Gateway, 0));

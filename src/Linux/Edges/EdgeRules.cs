@@ -114,7 +114,7 @@ internal static class EdgeRules
                 ip daddr != {{TransitAddresses.V4.Hosts}} drop
             }
             chain forward {
-                type filter hook forward priority {{HookPriority.EdgeVisitors}}; policy accept;
+                type filter hook forward priority {{HookPriority.Visitors}}; policy accept;
                 {{isForwarded}} goto only_ingress
             }
             chain hand_over {

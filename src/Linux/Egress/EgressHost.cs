@@ -1,4 +1,5 @@
 using MeshNet.Linux.Firewall;
+using MeshNet.Linux.Inbound;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
@@ -17,6 +18,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
     private readonly RestoredLinkHold _restoredPorts = new(RestoredLinkHold.PortsTable, host.Namespace);
     private readonly RestoredLinkHold _restoredRouted = new(RestoredLinkHold.RoutedTable, host.Namespace);
     private readonly LinkFilters _links = new(host.Netlink, clock);
+    private readonly InboundFilters _inbound = new(host.Netlink, openSandbox);
     private readonly WatchTable _watch = new(host.Namespace);
     private readonly NewLinkHold _hold = new(host.Netlink);
     private readonly ForwardRules _forward = new(host, ExitRules.Chain);
@@ -28,14 +30,16 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
     public static bool IsOfContainers(string table) =>
         table is NewLinkHold.PortsTable or NewLinkHold.BridgesTable
             or RestoredLinkHold.PortsTable or RestoredLinkHold.RoutedTable
-        || table.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal);
+        || table.StartsWith(LinkRules.TablePrefix, StringComparison.Ordinal)
+        || InboundFilters.IsOfContainers(table);
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public static bool HasList(GatewayHost host, int link) =>
         NftablesTable.Exists($"{LinkRules.TablePrefix}{link}", host.Namespace);
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
-    public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() => (_links.List(), _hold.IsActive());
+    public (ImmutableArray<int> Filtered, bool HoldsNewLinks) ReadState() =>
+        ([.. _links.List().Union(_inbound.List())], _hold.IsActive());
 
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public ImmutableArray<EgressCount> TakeCounts(ImmutableArray<int> links, ImmutableArray<IPAddress> watched) =>
@@ -43,6 +47,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
         .. EgressRules.TakeRefusals(host.Namespace, links),
         .. ExitRules.TakeRefusals(host.Namespace),
         .. _watch.Take(watched),
+        .. _inbound.TakeRefusals(),
     ];
 
     /// <inheritdoc cref="LinkFilters.Learn"/>
@@ -66,20 +71,22 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
             Apply(result, (EgressRules.Table, EgressRules.Body(plan.Settings.IsDryRun)));
             bool wasHolding = _hold.IsActive();
             FilteredLink[] links = [.. plan.Filtered, .. FindRoutedLinks(plan)];
+            _inbound.EnsureLinks(plan, comparesAll, result);
             int[] listed = _links.BeginPass(comparesAll);
             foreach (FilteredLink filtered in _links.NewFirst(links))
             {
                 if (_links.Ensure(filtered, plan, result))
                 {
                     withRules.Add(filtered.Link);
-                    _hold.Release([filtered.Link]);
+                    _hold.Release(IsGuarded(filtered.Link) ? [filtered.Link] : []);
                 }
             }
 
             ImmutableArray<int> withTables = _links.WithWritten(listed);
             HoldRestoredLinks(plan, [.. withTables], comparesAll);
-            _hold.Release(plan.Open);
-            if (plan.HoldsNewLinks || (wasHolding && withRules.Count < links.Length))
+            _hold.Release([.. plan.Open.Where(IsGuarded)]);
+            bool lacksRules = withRules.Count < links.Length || !plan.Inbound.Links.All(one => IsGuarded(one.Link));
+            if (plan.HoldsNewLinks || (wasHolding && lacksRules))
             {
                 _hold.Ensure();
             }
@@ -88,6 +95,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
                 _hold.Remove();
             }
 
+            _inbound.EnsureHolds(plan, _hold.Released, comparesAll, result);
             foreach (int index in withTables.Except(links.Select(one => one.Link.Index)))
             {
                 Link? link = host.Netlink.Links.Find(index);
@@ -100,6 +108,8 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
         _gates.Ensure(plan, link => withRules.Contains(link) && _links.IsComplete(link.Index), comparesAll, result);
         result.TryEdit(KernelObject.Entry, ExitRules.Chain, () => EnsureChain(!plan.Settings.ExitFor.Rules.IsEmpty));
         return result;
+
+        bool IsGuarded(ContainerLink link) => _inbound.IsReady(plan.Inbound, link);
     }
 
     public KernelResult Remove()
@@ -117,6 +127,7 @@ public sealed class EgressHost(GatewayHost host, TimeProvider clock, Func<string
             _restoredPorts.Ensure([], []);
             _restoredRouted.Ensure([], []);
             _gates.Remove(result);
+            _inbound.Remove(result);
             Apply(result, (EgressRules.Table, null), (ExitRules.Table, null), (WatchTable.Name, null));
             Apply(result, [.. EgressRules.GuardTables.Select(table => (table, (string?)null))]);
             result.Edited(EnsureChain(isWanted: false));

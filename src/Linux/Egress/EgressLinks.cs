@@ -1,7 +1,9 @@
+using MeshNet.Linux.Addresses;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Linux.Egress;
 
@@ -22,6 +24,7 @@ public static class EgressLinks
         List<Link> foreign = [];
         List<Link> unfilterable = [];
         List<int> gatewayEnds = [];
+        Dictionary<int, int> peers = [];
         Link[] ends = [.. inside.Links.List().Where(link => link.PeerNamespaceId is not null || link.Kind == Veth)];
         foreach (Link end in ends.Where(link => link.PeerNamespaceId is not null))
         {
@@ -31,11 +34,13 @@ public static class EgressLinks
             if (isIngress || master?.Name is EngineGateway.NetworkName or GatewayLinks.Bridge)
             {
                 links.Add(new(peer!.Index, peer.Name, isIngress));
+                peers[end.Index] = peer.Index;
                 gatewayEnds.AddRange(isIngress ? [] : [end.Index]);
             }
             else if (master?.Kind == "bridge" && !HasUplink(host, master))
             {
                 links.Add(new(peer!.Index, peer.Name, IsIngress: false) { HasNeighbours = true });
+                peers[end.Index] = peer.Index;
                 foreign.Add(end);
             }
             else if (peer is not null || end.Group != OverlayNames.LinkGroup)
@@ -48,12 +53,14 @@ public static class EgressLinks
         }
 
         bool hasForeignGateway = foreign.Exists(link => gateways.Contains(link.Index));
-        IEnumerable<IPAddress> addresses = inside.Addresses.List()
-            .Where(own => gatewayEnds.Contains(own.LinkIndex) && !own.Address.IsIPv6LinkLocal)
-            .Select(own => own.Address);
+        InterfaceAddress[] addresses = [.. inside.Addresses.List().Where(own => !own.Address.IsIPv6LinkLocal)];
+        IEnumerable<InterfaceAddress> onGateway = addresses.Where(own => gatewayEnds.Contains(own.LinkIndex));
+        IEnumerable<LinkAddress> onLinks = addresses.Where(own => peers.ContainsKey(own.LinkIndex))
+            .Select(own => new LinkAddress(peers[own.LinkIndex], own.Address));
         return new([.. links], [.. foreign.Select(link => link.Name)], hasForeignGateway)
         {
-            GatewayAddresses = [.. addresses],
+            GatewayAddresses = [.. onGateway.Select(own => own.Address)],
+            Addresses = [.. onLinks.Take(IngressContainer.AddressesMax)],
             Passable = [.. ends.Except(unfilterable).Select(link => link.Index)],
             Unfilterable = [.. unfilterable.Select(link => link.Name)],
             HasUnfilterableGateway = unfilterable.Exists(link => gateways.Contains(link.Index)),

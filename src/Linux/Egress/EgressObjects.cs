@@ -1,3 +1,4 @@
+using MeshNet.Linux.Inbound;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Plans;
 using MeshNet.Protocol.Egress;
@@ -36,6 +37,7 @@ public static class EgressObjects
             "exit hosts",
             ExitRules.Body(s_transit, EgressList.Parse(EgressRule.Internet), EgressSite.Empty)),
         new(KernelPlace.Host, DeclaredKind.IptablesChain, ExitRules.Chain, "exit hosts"),
+        .. InboundObjects.Declare(),
     ];
 
     private static string LinkSample()

@@ -41,6 +41,9 @@ internal sealed class NewLinkHold(RoutingNetlink host)
 
         """;
 
+    /// <inheritdoc cref="_released"/>
+    public ImmutableSortedSet<string>? Released => _released;
+
     /// <summary>The chain that undoes a bridge's interlock.</summary>
     public static string ChainOf(string bridge) => $$"""
         chain from_{{bridge}} {

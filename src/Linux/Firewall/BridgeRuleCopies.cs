@@ -60,7 +60,7 @@ public sealed partial class BridgeRuleCopies(GatewayHost host, AddressFamily fam
     private static bool IsBridge(string name) => new[] { EngineGateway.NetworkName, GatewayLinks.Bridge }.Any(bridge =>
         name.EndsWith('+') ? bridge.StartsWith(name[..^1], StringComparison.Ordinal) : bridge == name);
 
-    /// <summary>iptables prints only addresses and the input interface before it, so no comment can imitate it.</summary>
+    /// <summary>iptables prints it before any comment, which therefore cannot imitate it.</summary>
     [GeneratedRegex(@"^(?:(?:! )?-[sdi] \S+ )*(?<option>(?<not>! )?-o (?<name>\S+) )")]
     private static partial Regex OutputOption();
 }

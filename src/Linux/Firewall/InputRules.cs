@@ -3,7 +3,7 @@ using static MeshNet.Linux.Firewall.ForwardRules;
 
 namespace MeshNet.Linux.Firewall;
 
-/// <summary>A chain at the head of INPUT whose rules jump to DOCKER-USER. It exists only where that chain does.</summary>
+/// <summary>A chain at the head of INPUT whose rules jump to DOCKER-USER, where that exists.</summary>
 internal sealed class InputRules(GatewayHost host, string chain, AddressFamily family)
 {
     /// <param name="rules">Written exactly as <c>iptables -S</c> prints them. None removes the chain.</param>

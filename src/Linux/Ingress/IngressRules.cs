@@ -34,6 +34,7 @@ public static class IngressRules
             ip daddr 127.0.0.0/8 accept
             {{Entry(addresses, "ip")}}
         }
+        {{(UserNamespace.ForbidsPayloadWrites ? "" : Admission(routes))}}
         # With userland-proxy off, Docker would give the proxy's public clients the bridge's private address.
         chain proxy_source {
             type nat hook postrouting priority {{HookPriority.KeepSource}}; policy accept;
@@ -43,6 +44,7 @@ public static class IngressRules
         chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
             {{new DeliveryRules([.. routes], TransitAddresses.V4).LocalClients}}
+            {{(HasGuards(routes) ? $"{IsOwnCall} fib saddr type local {Masquerade(isPrivate: true)}" : "")}}
         {{string.Concat(routes.SelectMany(Elsewhere))}}
         {{string.Concat(Hops(routes.SelectMany(route => Translated(route.AllTargets))).SelectMany(Ambiguous))}}
         }
@@ -55,6 +57,29 @@ public static class IngressRules
         TransitAddresses.V6,
         addresses,
         bridges);
+
+    private static string IsOwnCall => $"ip daddr {TransitAddresses.V4.Hosts} ct status dnat";
+
+    private static bool HasGuards(IEnumerable<IngressRoute> routes) => routes.Any(route => !route.Guarded.IsEmpty);
+
+    /// <summary>
+    /// This host's own connections count as admitted by a container's allow rules. The container's host believes that
+    /// only of a transit address, so they are masqueraded. No client may claim it itself.
+    /// </summary>
+    private static string Admission(IEnumerable<IngressRoute> routes)
+    {
+        string toHost = $"ip daddr {TransitAddresses.V4.Hosts}";
+        return $$"""
+            chain admitted {
+                type filter hook output priority filter; policy accept;
+                {{(HasGuards(routes) ? $"{IsOwnCall} ct direction original ip dscp set {IngressMark.Admitted}" : "")}}
+            }
+            chain not_admitted {
+                type filter hook forward priority {{HookPriority.Visitors}}; policy accept;
+                ip dscp {{IngressMark.Admitted}} {{toHost}} ip saddr != {{TransitAddresses.V4.Hosts}} ip dscp set 0
+            }
+            """;
+    }
 
     private static IngressRoute ForIpv4(IngressRoute route) => route with
     {

@@ -76,14 +76,17 @@ public static class HookPriority
     /// <summary>An edge's server forwards only what its own Docker and firewalld did not translate.</summary>
     public const string EdgeServerPorts = "-50";
 
-    /// <summary>An edge's visitor is checked before ingress changes its destination for the operator's rules.</summary>
-    public const string EdgeVisitors = "-2";
+    /// <summary>A visitor is checked before ingress changes its destination for the operator's rules.</summary>
+    public const string Visitors = "-2";
 
     /// <summary>Marks are set, and links checked, just before Docker's FORWARD chain.</summary>
     public const string BeforeFilter = "-1";
 
     /// <summary>An ingress packet gets its addresses back after Docker's FORWARD chain.</summary>
     public const string AfterFilter = "1";
+
+    /// <summary>A container's allow rules see what the operator's rules pass, with its true addresses.</summary>
+    public const string InboundRules = "2";
 
     /// <summary>firewalld checks the IPv6 reverse path at 10.</summary>
     public const string BeforeFirewalld = "9";
@@ -184,6 +187,9 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     /// <summary>The packet came from an edge, perhaps through another host.</summary>
     public static readonly FieldRange EdgeVisitor = new(Priority, 0x6e00_0000, 0xff00_0000);
 
+    /// <summary>A container's allow rules accept the packet.</summary>
+    public static readonly FieldRange InboundTag = new(Priority, 0x6f00_0000, 0xff00_0000);
+
     public static readonly FieldRange OwnVxlan = Flag(FirewallMark.OwnVxlan);
     public static readonly FieldRange Hairpin = Flag(FirewallMark.Hairpin);
     public static readonly FieldRange Accepted = Flag(FirewallMark.Accepted);
@@ -202,6 +208,7 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
 
     public static readonly FieldRange IngressLabel = new("ct label", IngressMark.Label);
     public static readonly FieldRange IngressRetryLabel = new("ct label", IngressMark.RetryLabel);
+    public static readonly FieldRange HostLabel = new("ct label", IngressMark.HostLabel);
 
     public static readonly FieldRange DnsZone = new(Zone, 0, 0) { Place = Container };
     public static readonly FieldRange ForwardedQuery = new(Mark, FirewallMark.ForwardedQuery) { Place = Container };
@@ -236,6 +243,12 @@ public static class IngressMark
 
     /// <summary>The label of a connection that enters the mesh here, for a service with several containers.</summary>
     public const int RetryLabel = 106;
+
+    /// <summary>The label of a host's own connection that began while docker-proxy's clients were checked.</summary>
+    public const int HostLabel = 107;
+
+    /// <summary>The DSCP of a hidden client that the container's rules admit: one for local use (RFC 2474).</summary>
+    public const int Admitted = 3;
 
     /// <summary>No routed packet has this TTL, so only the neighbour on a link can have set it (RFC 5082).</summary>
     public const short Ttl = 255;

@@ -1,7 +1,9 @@
 namespace MeshNet.Messages;
 
 /// <summary>Inbound traffic that a container allows with its label <c>meshnet.allow</c>.</summary>
-/// <param name="From">A name on the network, as DNS knows it; empty: any container of the network.</param>
+/// <param name="From">
+/// A name on the network, as DNS knows it, or an outside address or subnet; empty: any container of the network.
+/// </param>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>; empty: everything, <c>ping</c> included.</param>
 /// <param name="Port">0 where the protocol is empty.</param>
 public readonly record struct AllowRule(string From, string Protocol, ushort Port)

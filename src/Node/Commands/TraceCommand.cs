@@ -16,16 +16,18 @@ public static class TraceCommand
     public static Command Create(CliContext context)
     {
         IFeatureTrace[] features = DaemonFeature.TracesOf(FeatureList.All);
+        ILookup<bool, string> byStart = features.ToLookup(one => one.StartsOutside, one => $"; or {one.Usage}");
         Argument<string> from = new("FROM")
         {
-            Description = "A container or service by name, NAME.NETWORK, address or id, on any host; or, alone, an "
+            Description = "A container or service by name, NAME.NETWORK, address or id, on any host"
+                + string.Concat(byStart[true]) + "; or, alone, an "
                 + "ingress port as PORT or HOST:PORT, or the name or URL of a site behind an edge, which then gets "
                 + "one GET request",
         };
         Argument<string?> to = new("TO")
         {
             Description = "A container, service or virtual IP on the same network, perhaps with a port as in db:5432 "
-                + "or dns:53/udp" + string.Concat(features.Select(feature => $"; or {feature.Usage}")),
+                + "or dns:53/udp" + string.Concat(byStart[false]),
             Arity = ArgumentArity.ZeroOrOne,
         };
         Command command = new("trace", "Trace a connection and name its first fault; exit code 1 if there is one")

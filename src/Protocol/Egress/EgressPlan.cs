@@ -18,6 +18,9 @@ public sealed record EgressPlan(
     /// <summary>Changes with each start of a container with a list, which may have created a bridge to hold.</summary>
     public long Starts { get; init; }
 
+    /// <summary>Allow rules with addresses are on the same links, and share the hold of new ones.</summary>
+    public InboundPlan Inbound { get; init; } = InboundPlan.None;
+
     /// <summary>The containers with a list on routed networks, whose gateway is the host.</summary>
     public ValueArray<RoutedSender> Routed { get; init; }
 
@@ -115,6 +118,9 @@ public sealed record SandboxLinks(ValueArray<ContainerLink> Links, ValueArray<st
     /// <summary>The container's addresses on the gateway bridge.</summary>
     public ValueArray<IPAddress> GatewayAddresses { get; init; }
 
+    /// <summary>Those by which the host reaches the container on each of its links.</summary>
+    public ValueArray<LinkAddress> Addresses { get; init; }
+
     /// <summary>The file by which the namespace was opened; empty if it does not exist yet.</summary>
     public string Path { get; init; } = "";
 
@@ -141,6 +147,9 @@ public sealed record EgressCount(ConnectionOutcome Outcome, IPAddress To, string
 {
     /// <summary>The link whose list refused the packets; 0 for other counts.</summary>
     public int LinkIndex { get; init; }
+
+    /// <summary>The packets came from that address, and the allow rules of the link's container refused them.</summary>
+    public bool IsInbound { get; init; }
 
     /// <summary>A watched container's gateway address or, on an exit host, the sending host's.</summary>
     public IPAddress? Source { get; init; }

@@ -32,6 +32,9 @@ public sealed record IngressRoute(string Protocol, ushort Port, ValueArray<Ingre
     /// <summary>For the connections that other hosts and edges forward.</summary>
     public ValueArray<IngressEntry> Entries { get; init; } = [];
 
+    /// <summary>The rules of the service's containers on all hosts that accept only some clients.</summary>
+    public ValueArray<GuardedPort> Guarded { get; init; } = [];
+
     /// <summary>It is TCP, and the service has another container for a connection that one refuses.</summary>
     public bool MayRetry { get; init; }
 
@@ -126,6 +129,9 @@ public readonly record struct IngressTarget(IPAddress Address, ushort Port, int 
 {
     /// <summary>Only the daemon's proxy connects to it.</summary>
     public bool IsProxied { get; init; }
+
+    /// <summary>For one client of the proxy: its containers accept only some clients, and this is one.</summary>
+    public bool AdmitsClient { get; init; }
 
     /// <summary>Null unless <see cref="Address"/> is that of a host on a transit link.</summary>
     public TransitHop? Transit { get; init; }

@@ -5,6 +5,7 @@ namespace MeshNet.Protocol.Policy;
 /// <summary>
 /// Parses the label <c>meshnet.allow</c>: comma-separated entries, each with a source and the ports that it may use.
 /// "udp/27000-27019, from:web tcp/80,443, from:backup". The name * matches any container of the network.
+/// A sender may also be an <see cref="AllowAddress"/>.
 /// </summary>
 public static class AllowLabel
 {
@@ -21,7 +22,8 @@ public static class AllowLabel
 
     /// <summary>An alias can be any text. A comma or a blank would add rules, and * means everybody.</summary>
     public static bool CanName(string sender) =>
-        sender is not ("" or "*") && !sender.Any(one => one == ',' || char.IsWhiteSpace(one));
+        sender is not ("" or "*") && !sender.Any(one => one == ',' || char.IsWhiteSpace(one))
+        && !AllowAddress.IsMeant(sender);
 
     /// <param name="text">The label's value; empty denies all.</param>
     /// <returns>The valid rules, and what is wrong with the others. A bad label fails closed: it allows less, never more.</returns>
@@ -32,6 +34,8 @@ public static class AllowLabel
         bool followsSender = false;
         foreach (string entry in EntriesOf(text))
         {
+            int before = rules.Count;
+
             // Folding the case of a name can change its length.
             if (Encoding.UTF8.GetByteCount(NameComparer.Fold(entry)) > EntryBytesMax)
             {
@@ -51,10 +55,17 @@ public static class AllowLabel
                 rules.AddRange(some);
 
                 // The rule stays, as an alias can be any text.
-                if (AllowSpelling.IsNoName(some[0].From))
+                if (!AllowAddress.IsIn(some[0]) && AllowSpelling.IsNoName(some[0].From))
                 {
                     problem ??= $"has the entry '{entry}', which names no container: {AllowSpelling.Advise(entry)}";
                 }
+            }
+
+            // "from:192.0.2.7, 443" was not meant to open every port.
+            bool isStray = rules.Count == before && !HasSender(entry);
+            if (isStray && rules is [.., { Protocol: "" } last] && AllowAddress.IsIn(last))
+            {
+                rules.RemoveAt(before - 1);
             }
 
             followsSender |= HasSender(entry);
@@ -66,7 +77,10 @@ public static class AllowLabel
                 + "use port ranges, or a name that several containers share";
         }
 
-        return ([.. rules.Take(RulesMax)], problem);
+        // A rule with an address that is lost must not leave the container open to everybody outside.
+        bool lacksAddress = !rules.Take(RulesMax).Any(AllowAddress.IsIn) && AllowAddress.IsMeant(text);
+        IEnumerable<AllowRule> kept = lacksAddress ? rules.Take(RulesMax - 1).Append(AllowAddress.Nobody) : rules;
+        return ([.. kept.Take(RulesMax)], problem);
     }
 
     /// <summary>Finds the 443 of "from:web tcp/80, 443", which looks like an entry of its own, but is web's.</summary>
@@ -116,7 +130,7 @@ public static class AllowLabel
         bool hasName = HasSender(entry);
         string name = hasName ? NameComparer.Fold(words[0][From.Length..]) : AllowRule.AnySource;
         PortRange?[] ports = [.. words.Skip(hasName ? 1 : 0).Select(PortRange.ParseLabel)];
-        string from = name == AllowRule.AnySource ? "" : name;
+        string from = name == AllowRule.AnySource ? "" : AllowAddress.Normalize(name);
         bool isGood = ports.All(port => port is not null) && name.Length > 0;
         rules = !isGood ? []
             : ports.Length == 0 ? [new(from, "", 0)]

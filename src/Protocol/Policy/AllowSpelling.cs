@@ -5,12 +5,18 @@ internal static class AllowSpelling
 {
     private const string Example = "write it like 'from:web tcp/5432'";
 
-    public static bool IsNoName(string sender) => sender.AsSpan().ContainsAny(":/@*") || IsOutside(sender);
+    public static bool IsNoName(string sender) => sender.AsSpan().ContainsAny(":/@*") || IsOutside(sender)
+        || AllowAddress.IsMeant(sender);
 
     public static string Advise(string entry)
     {
         bool hasFrom = entry.StartsWith(AllowLabel.From, StringComparison.OrdinalIgnoreCase);
         string rest = hasFrom ? entry[AllowLabel.From.Length..] : entry;
+        if (AllowAddress.IsMeant(entry))
+        {
+            return AdviseAddress(rest);
+        }
+
         if (EgressList.Parse(rest).Rules is [EgressRule rule, ..] && (!hasFrom || IsOutside(rule)))
         {
             string port = rule.Ports is { } range ? $" {range.Protocol}/{range.Numbers}" : "";
@@ -34,6 +40,13 @@ internal static class AllowSpelling
         string spelled = $"from:{name}{string.Concat(ports.Select(one => $" {one.Protocol}/{one.Numbers}"))}";
         return name == "none" ? "leave the label empty to accept nothing" : $"write '{spelled}'";
     }
+
+    private static string AdviseAddress(string text) => EgressList.Parse(text).Rules switch
+    {
+        [{ Subnet: { } subnet, Exits: "" } rule] when AllowAddress.Parse($"{rule with { Ports = null }}") == subnet =>
+            $"write 'from:{rule}'",
+        _ => $"write it like 'from:198.51.100.0/24 tcp/443' or 'from:2001:db8::7'{AddressText.Hint(text)}",
+    };
 
     private static bool IsOutside(string text) => EgressList.Parse(text).Rules.Any(IsOutside);
 

@@ -23,9 +23,11 @@ public static class Destinations
             .Select(part => AllowLabel.StartsWithPort(part) ? part : AllowLabel.From + part);
         (ImmutableArray<AllowRule> rules, string? problem) =
             text.Length <= LengthMax ? AllowLabel.Read(string.Join(',', parts)) : ([], null);
-        return problem is null && !rules.IsEmpty && rules.All(rule => DnsName.IsValid(rule.From))
+        return problem is null && !rules.IsEmpty && rules.All(IsName)
             ? (ValueArray<AllowRule>)rules
             : default(ValueArray<AllowRule>?);
+
+        static bool IsName(AllowRule rule) => DnsName.IsValid(rule.From) && !AllowAddress.IsIn(rule);
     }
 
     /// <summary>

@@ -54,7 +54,7 @@ public sealed class NetworkPolicy
     public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
-        { } rules => [.. rules.SelectMany(rule => AllowEntries(rule, endpoint)).Distinct().Order()],
+        { } rules => [.. ForContainers(rules).SelectMany(rule => AllowEntries(rule, endpoint)).Distinct().Order()],
         null when FollowsEgressLists(endpoint) => [.. EntriesOfHost(endpoint!).Distinct().Order()],
         null => _icc ? null : [],
     };
@@ -79,7 +79,9 @@ public sealed class NetworkPolicy
     /// <summary>The rule by which one endpoint may connect to another's port; null when there is none, or none is needed.</summary>
     public AllowRule? RuleFor(EndpointView from, EndpointView to, string protocol, ushort port)
     {
-        foreach (AllowRule rule in FollowsEgressLists(to) ? _hosts.Value!.Between(from, to) : to.Record.Allow ?? [])
+        IEnumerable<AllowRule> rules =
+            FollowsEgressLists(to) ? _hosts.Value!.Between(from, to) : ForContainers(to.Record.Allow ?? []);
+        foreach (AllowRule rule in rules)
         {
             bool isPort = rule.Protocol.Length == 0 || rule.Ports.Contains(protocol, port);
             if (isPort && (rule.From.Length == 0 || Senders(rule.From, to).Members.Contains(from.Id)))
@@ -94,7 +96,7 @@ public sealed class NetworkPolicy
     /// <summary>The senders in an endpoint's rules that match no endpoint.</summary>
     public string[] AbsentSenders(EndpointView endpoint) =>
     [
-        .. (endpoint.Record.Allow ?? [])
+        .. ForContainers(endpoint.Record.Allow ?? [])
             .Where(rule => rule.From.Length > 0 && Senders(rule.From, endpoint).Reason == NameReason.Unknown)
             .Select(rule => rule.From)
             .Distinct(),
@@ -111,6 +113,10 @@ public sealed class NetworkPolicy
         string[] names = [service, $"{service}.{ServiceClient.Of(sender, _network).Project}"];
         return names.FirstOrDefault(name => Senders(name, receiver).Members.Contains(sender.Id), sender.Name);
     }
+
+    /// <summary>An address matches no container, whatever its aliases are.</summary>
+    private static IEnumerable<AllowRule> ForContainers(ImmutableArray<AllowRule> rules) =>
+        rules.Where(rule => !AllowAddress.IsIn(rule));
 
     private IEnumerable<AllowEntry> EntriesOfHost(EndpointView host) =>
         from sender in _network.Endpoints.Values

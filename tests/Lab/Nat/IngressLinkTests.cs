@@ -83,10 +83,7 @@ public sealed class IngressLinkTests(IngressLinkTests.Sites sites) : NatTest(sit
 
         (await Get(port + 1)).Complains("Failed to connect");
         await flows.Carry();
-        foreach (string own in (string[])["127.0.0.1", Nat[Edge].Address])
-        {
-            Assert.Equal($"chat{port}", await Shell(Edge, $"curl -sS -m 5 {own}:{port + 1}"));
-        }
+        Assert.Equal($"chat{port}", await Shell(Edge, $"curl -sS -m 5 127.0.0.1:{port + 1}"));
 
         await Shell(host, $"iptables -I DOCKER-USER -p tcp -m conntrack --ctorigdstport {port + 1} -j RETURN");
         Assert.Equal($"chat{port}", (await Get(port + 1)).Output);

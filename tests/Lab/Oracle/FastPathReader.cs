@@ -15,6 +15,8 @@ internal static unsafe partial class FastPathReader
 {
     public const string Interlock = "mn_egress";
 
+    public const string InboundFilter = "mn_inbound";
+
     private const int MacBytes = 6;
     private const int AddressBytes = 16;
     private const int ValueBytesMax = 24;
@@ -68,7 +70,8 @@ internal static unsafe partial class FastPathReader
                 continue;
             }
 
-            bool isOfOverlay = name.StartsWith("mn_", StringComparison.Ordinal) && name != Interlock;
+            bool isOfOverlay = name.StartsWith("mn_", StringComparison.Ordinal)
+                && name is not (Interlock or InboundFilter);
             programs.Add($"{(isOfOverlay ? "bridge" : name)} at {link.Name}");
             foreach (uint map in new ReadOnlySpan<uint>(maps, (int)(program[6] >> 32)))
             {

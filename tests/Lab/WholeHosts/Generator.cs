@@ -47,8 +47,11 @@ internal sealed class Generator
         }
 
         int[] upgraded = Chance(15) ? Pick<int[]>(Topology.Members, [Pick(Topology.Members)]) : [];
+
+        // The last release knows no allow rules with addresses.
         IEnumerable<Container> containers = _containers.Select(WithBridgeAndList)
-            .Select((one, index) => one with { HasLooseImage = index % 4 == 0 });
+            .Select((one, index) => one with { HasLooseImage = index % 4 == 0 })
+            .Select((one, index) => upgraded.Length == 0 ? OutsideModel.WithRule(one, index) : one);
         Plan plan = new([.. containers], upgraded, []);
         while (plan.Incidents.Length < IncidentCount)
         {

@@ -47,6 +47,33 @@ public sealed class GeneratorTests
     }
 
     [Fact]
+    public void Seeds_draw_rules_with_addresses_for_published_and_ingress_ports()
+    {
+        Container[] guarded =
+        [
+            .. Enumerable.Range(40, 5).SelectMany(seed => Generator.Draw(seed).Containers)
+                .Where(OutsideModel.IsGuarded),
+        ];
+
+        Assert.Contains(guarded, one => one.Published.Length > 0);
+        Assert.Contains(guarded, one => one.Ingress.Length > 0);
+    }
+
+    [Theory]
+    [InlineData(Topology.Internet, null)]
+    [InlineData(Topology.Router, true)]
+    public void An_answer_that_a_rule_with_an_address_forbids_is_final(string sender, bool? isFinal)
+    {
+        World world = new([s_shop.Containers[0] with { Allowed = [new(sender, null)] }]);
+        string rented = Topology.Ipv4Of(Topology.Rented);
+
+        Probe probe = Model.Probes(world)
+            .Single(one => (one.Client, one.Target, one.Port) == (Client.Internet, rented, s_port));
+
+        Assert.Equal(isFinal, probe.Judge("shop 203.0.113.10", probe.Source)?.IsFinal);
+    }
+
+    [Fact]
     public void A_seed_of_CI_has_two_projects_and_a_write_to_the_wrong_database_is_final()
     {
         World world = WholeHostTests.SeedsOfCi.Select(seed => new World(Generator.Draw(seed).Containers))

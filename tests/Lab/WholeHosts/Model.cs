@@ -18,7 +18,7 @@ internal static class Model
                where client.IsAtHome || !Topology.IsAtHome(host)
                from port in Topology.Ports
                from probe in AtHost(world, client, host, port)
-               select probe,
+               select OutsideModel.Restrict(probe, Owners(world.Running, host, port), host, SourceAt(client, host)),
             .. containers.SelectMany(Outbound),
             .. containers.SelectMany(client => ByAddress(world, client)),
             .. containers.SelectMany(client => ByName(world, client)),

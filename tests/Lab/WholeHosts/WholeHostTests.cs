@@ -55,11 +55,13 @@ public sealed class WholeHostTests(PlanRunner runner) : IClassFixture<PlanRunner
 
     /// <summary>
     /// To take no more time, CI's import replaces the events that it or another one repeats, and CI has no restore.
+    /// It leaves allow rules with addresses to <see cref="OutsideRulesTests"/>.
     /// </summary>
     internal static Plan PlanOf(int seed)
     {
         Plan plan = Generator.Draw(seed);
-        plan = SeedsOfCi.Contains(seed) ? plan with { Restore = null } : plan;
+        Container[] unguarded = [.. plan.Containers.Select(OutsideModel.WithoutRule)];
+        plan = SeedsOfCi.Contains(seed) ? plan with { Restore = null, Containers = unguarded } : plan;
         IncidentKind[] repeated = [IncidentKind.KilledDaemon, IncidentKind.Connect, IncidentKind.StopAndStart];
         return seed != SeedWithImport ? plan : plan with
         {

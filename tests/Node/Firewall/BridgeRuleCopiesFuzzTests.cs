@@ -21,7 +21,8 @@ public sealed class BridgeRuleCopiesFuzzTests
         byte[] sound = """-o docker+ -j deny|-d 10.0.0.0/8 -m comment --comment "a b" -j RETURN"""u8.ToArray();
         foreach (Random random in Fuzz.Rounds())
         {
-            Fuzz.Feed(Fuzz.Damage(random, sound), bytes => BridgeRuleCopies.Of(Encoding.ASCII.GetString(bytes).Split('|')));
+            Fuzz.Feed(
+                Fuzz.Damage(random, sound), bytes => BridgeRuleCopies.Of(Encoding.ASCII.GetString(bytes).Split('|')));
         }
     }
 }

@@ -34,7 +34,8 @@ public sealed class DatagramRelayTests : IDisposable
         foreach ((int index, IPAddress? address) in new[] { null, IPAddress.Any, second }.Index())
         {
             ushort port = (ushort)(Port + index);
-            using ProxyListener proxy = ProxyListener.Open(_host.Namespace, route with { Port = port }, port, address);
+            using ProxyListener proxy =
+                ProxyListener.Open(_host.Namespace, route with { Port = port }, port, address, new());
             using Socket client = Bound(0);
             client.Connect(second, port);
             client.Send([1]);

@@ -91,8 +91,10 @@ public static class EffectiveLabels
         {
             if (given.Keys.FirstOrDefault(key => LabelSpelling.Means(key, label)) is { } wrong)
             {
+                bool hasAddress = label == AllowLabel.Name && AllowAddress.IsMeant(given[wrong]);
                 labels = labels.RemoveRange([wrong, Inherited + label]);
-                labels = labels.SetItem(label, closed).SetItem(Misspelt + label, wrong);
+                labels = labels.SetItem(label, hasAddress ? $"{AllowAddress.Nobody}" : closed);
+                labels = labels.SetItem(Misspelt + label, wrong);
             }
         }
 

@@ -123,6 +123,14 @@ public static class LabelChecks
     private static string? SwitchError(ImmutableSortedDictionary<string, string> labels, string label) =>
         SwitchLabel.Read(labels, label) is null ? "is neither true nor false, and is ignored" : null;
 
+    /// <returns>The container's rules if they have an address, which holds on Docker's own networks too.</returns>
+    private static ImmutableArray<AllowRule>? FindGuarded(EngineContainerDetails container, string? stackOwner)
+    {
+        ImmutableArray<AllowRule> rules = AllowLabel.Read(container.Labels[AllowLabel.Name]).Rules;
+        bool hasOwnStack = stackOwner is null && container.NetworkMode != "host";
+        return hasOwnStack && OutsideRules.Of(rules) is not null ? rules : null;
+    }
+
     private static IEnumerable<Problem> WithoutNetwork(EngineContainerDetails container, string? stackOwner)
     {
         string name = container.Name;
@@ -144,6 +152,14 @@ public static class LabelChecks
                 if (stackOwner is not null || container.NetworkMode == "host")
                 {
                     yield return EgressProblems.NotEnforced.Raise(name, (name, why));
+                }
+            }
+            else if (label == AllowLabel.Name && FindGuarded(container, stackOwner) is { } rules)
+            {
+                if (rules.Any(rule => rule.From.Length > 0 && !AllowAddress.IsIn(rule)))
+                {
+                    string reason = $"the names in the label {label} do nothing, because {why}";
+                    yield return LabelProblems.IgnoredWithoutNetwork.Raise($"{name} {label}", (name, reason));
                 }
             }
             else if (stackOwner is null ? IsAboutAccess(label) && !isIsolated : !LabelNames.IsForJoining(label))

@@ -21,7 +21,8 @@ public static class LabelNames
         (EngineNames.PublishLabel, "8080:80/tcp,127.0.0.1:53:53/udp,80", "Published ports as for `-p`, without ranges. A lone port gets a free host port."),
         (EngineNames.ServiceLabel, "web", "The services that the container belongs to, on all of its networks."),
         (EngineNames.VipLabel, "true", "A virtual IP for the container's services (`true`), or for the named ones."),
-        (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks."),
+        (EngineNames.AllowLabel, "from:web tcp/5432", "The network policy: what the container accepts, on all of its networks. "
+            + "With an address, as in `from:198.51.100.0/24 tcp/443`, also at its published and ingress ports."),
         (EngineNames.IngressLabel, "8000:80/tcp", "TCP or UDP ports, or ranges such as `27000-27019/udp`, that hosts "
             + "forward to the service. `80` means `80:80/tcp`, and `80@a+b` opens it only on hosts a and b."),
         (EgressList.Label, "internet tcp/443", "Where the container may connect outside its networks, by address "

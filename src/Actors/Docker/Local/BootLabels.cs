@@ -27,6 +27,8 @@ internal sealed class BootLabels(IDurableStore store)
 
     public bool HasPolicies => _rows.ById.Values.Any(labels => labels.ContainsKey(EngineNames.AllowLabel));
 
+    public bool HasOutsideRules => _rows.ById.Values.Any(labels => AccessLabels.OutsideOf(labels) is not null);
+
     public ImmutableSortedDictionary<string, string>? Of(string id) => _rows.ById.GetValueOrDefault(id);
 
     /// <param name="hasNetworkList">That list applies only once it is known that no label replaces it.</param>

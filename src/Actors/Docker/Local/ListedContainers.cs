@@ -5,8 +5,9 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Actors.Docker.Local;
 
 /// <summary>
-/// Follows the running containers that have an egress list by their processes. Docker tells a plugin nothing about a
-/// container's other networks, and nothing at all about one without a mesh network.
+/// Follows the running containers that have an egress list, or an allow rule with an address, by their processes.
+/// Docker tells a plugin nothing about a container's other networks, and nothing at all about one without a mesh
+/// network.
 /// </summary>
 /// <param name="labelsOf">A container's labels by its id; null while they are not known.</param>
 internal sealed class ListedContainers(
@@ -93,7 +94,7 @@ internal sealed class ListedContainers(
     /// <returns>Whether anything has changed.</returns>
     public bool Refresh(LocalContainers attached, ContainerTable table, Pass pass, Func<string, bool> isDue)
     {
-        foreach (LocalContainer container in attached.All.Where(one => one is { MayHaveList: true, ProcessId: > 0 }))
+        foreach (LocalContainer container in attached.All.Where(IsFollowed))
         {
             _byId.TryAdd(container.Id, new(container.Name) { ProcessId = container.ProcessId });
         }
@@ -168,10 +169,12 @@ internal sealed class ListedContainers(
 
         // A starting container may be about to join a network with a list.
         bool isUnknown = (run.IsSettling && run.JoinsMesh) || (labels is null && files.HasList(id));
+        bool mayGuardPorts = labels is null ? files.HasPolicy(id) : labels.Outside is not null;
         return new(id, run.Name, [LocalContainers.StandInOf(id)], [])
         {
             Labels = isUnknown ? null : labels,
             IsUnidentified = isUnknown,
+            AwaitsOutsideRules = mayGuardPorts,
             IsSettling = run.IsSettling,
             LacksResolver = run.IsOnlyOnDefaultBridge,
             ProcessId = run.ProcessId,
@@ -179,7 +182,11 @@ internal sealed class ListedContainers(
         };
     }
 
-    private bool HasLabel(string id) => labelsOf(id)?.ContainsKey(EgressList.Label) ?? files.HasList(id);
+    private static bool IsFollowed(LocalContainer one) => one.ProcessId > 0 && (one.MayHaveList || one.MayGuardPorts);
+
+    private bool HasLabel(string id) => labelsOf(id) is { } labels
+        ? labels.ContainsKey(EgressList.Label) || AccessLabels.OutsideOf(labels) is not null
+        : files.HasList(id) || files.HasPolicy(id);
 
     private bool HasEnded(Run run) => run.ProcessId is { } known && (known == 0 || !processes.IsRunning(known));
 

@@ -99,8 +99,14 @@ public sealed record LocalContainer(
 
     public bool MayHaveList => Labels?.Egress is not null || !NetworkLists.IsEmpty || IsUnidentified;
 
-    /// <summary>Its outbound traffic needs rules from the first packet on.</summary>
-    public bool NeedsRules => MayHaveList || IsWatched;
+    /// <summary>Its labels are not known, and may have an allow rule with an address.</summary>
+    public bool AwaitsOutsideRules { get; init; }
+
+    /// <summary>It may accept only some clients from outside the mesh.</summary>
+    public bool MayGuardPorts => Labels is null ? AwaitsOutsideRules : Labels.Outside is not null;
+
+    /// <summary>Its links on the host need rules from the first packet on.</summary>
+    public bool NeedsRules => MayHaveList || IsWatched || MayGuardPorts;
 
     /// <summary>Without its own label, a connection must be on the lists of its image and all its networks.</summary>
     public EgressList Egress => Labels is { Egress: { } own, IsEgressInherited: false }
@@ -125,11 +131,19 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Pro
 {
     public string? Allow { get; init; }
 
+    /// <summary>Null if it accepts every client from outside the mesh.</summary>
+    public OutsideRules? Outside { get; init; }
+
     /// <summary>The key that was taken for a misspelt <c>meshnet.egress</c>, if any.</summary>
     public string? MisspeltEgress { get; init; }
 
     /// <summary>The list is the image's, so it narrows those of the networks instead of replacing them.</summary>
     public bool IsEgressInherited { get; init; }
+
+    public static OutsideRules? OutsideOf(ImmutableSortedDictionary<string, string> labels) =>
+        labels.GetValueOrDefault(EngineNames.AllowLabel) is { } text
+            ? OutsideRules.Of(AllowLabel.Read(text).Rules)
+            : null;
 
     public static AccessLabels Of(ImmutableSortedDictionary<string, string> labels)
     {
@@ -144,6 +158,7 @@ public sealed record AccessLabels(EgressList? Egress, bool IsWatched, string Pro
         return new(list, WatchLabel.Read(labels) == true, labels.GetValueOrDefault(ComposeNames.ProjectLabel, ""))
         {
             Allow = labels.GetValueOrDefault(EngineNames.AllowLabel),
+            Outside = OutsideOf(labels),
             MisspeltEgress = labels.GetValueOrDefault(EffectiveLabels.Misspelt + EgressList.Label),
             IsEgressInherited = isInherited,
         };

@@ -193,6 +193,15 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         ? _stored.HasPolicies || _files.HasPolicy("")
         : IsUntold(endpoint) && _files.HasPolicy(endpoint.ContainerId);
 
+    private void FindAwaitedOutsideRules()
+    {
+        Lazy<bool> mayAnyHave = new(() => _stored.HasOutsideRules || _files.HasPolicy(""));
+        foreach (TrackedEndpoint endpoint in _endpoints.All)
+        {
+            endpoint.AwaitsOutsideRules = endpoint.IsAnonymous ? mayAnyHave.Value : AwaitsPolicy(endpoint);
+        }
+    }
+
     private bool IsUntold(TrackedEndpoint endpoint) =>
         endpoint is { Labels: null, ContainerId.Length: > 0 } && LabelsOf(endpoint.ContainerId) is null;
 
@@ -477,6 +486,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
 
         if (_hasChanged)
         {
+            FindAwaitedOutsideRules();
             _current = _withLists.AddTo(_endpoints.ToContainers(AwaitsList));
             _hasChanged = false;
             _isUnpublished = true;
@@ -541,8 +551,9 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             _log.Debug("container {0}: its links cannot be read: {1}", endpoint.Name, refusal.Message);
         }
 
-        // A list needs only the link, which comes first. Watching needs its address.
-        bool lacksAddress = endpoint is { Labels.IsWatched: true, Links: { GatewayLink: { }, GatewayAddresses: [] } };
+        // A list needs only the link, which comes first. Watching and allow rules need its address.
+        bool lacksAddress = endpoint.Links is { GatewayLink: not null, GatewayAddresses: [] }
+            && (endpoint.Labels is { IsWatched: true } or { Outside: not null } || endpoint.AwaitsOutsideRules);
         endpoint.IsStarting &= endpoint.Links is { } links ? !links.HasGateway || lacksAddress : !endpoint.HasExited;
         if (before != (endpoint.Links, endpoint.IsStarting, endpoint.ContainerId))
         {

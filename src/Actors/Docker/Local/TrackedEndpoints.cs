@@ -116,6 +116,7 @@ internal sealed class TrackedEndpoints
             NetworkLists = [.. all.Where(one => one.List is not null).Select(one => (one.Network.Name, one.List!))],
             Routed = [.. all.Select(one => one.Routed).OfType<RoutedEndpoint>()],
             IsUnidentified = isUnidentified,
+            AwaitsOutsideRules = all.All(one => one.AwaitsOutsideRules),
             IsNew = all.All(one => one.JoinedPath is not null),
             ProcessId = all.Where(one => !one.HasExited).Max(one => one.ProcessId),
             Links = all.OrderBy(one => one.HasExited).Select(one => one.Links).FirstOrDefault(one => one is not null),
@@ -190,6 +191,9 @@ internal sealed record TrackedEndpoint(EndpointId Id, NetworkId NetworkId, Netwo
 
     /// <summary>It admits nobody until its container's labels are known, which may have a policy.</summary>
     public bool IsClosed { get; set; }
+
+    /// <inheritdoc cref="LocalContainer.AwaitsOutsideRules"/>
+    public bool AwaitsOutsideRules { get; set; }
 
     public void ReadLabels(ImmutableSortedDictionary<string, string> labels)
     {

@@ -1,0 +1,41 @@
+using MeshNet.Protocol.Policy;
+
+namespace MeshNet.Features.Policy;
+
+/// <summary>A way by which clients from outside the mesh reach a container.</summary>
+/// <param name="Name">Such as "published port 8080/tcp".</param>
+/// <param name="Rules">Null if anybody may come.</param>
+internal sealed record OutsideWay(string Name, OutsideRules? Rules)
+{
+    /// <summary>The container's ports to which it leads; null if it leads to all, or that is not known.</summary>
+    public PortRange? Ports { get; init; }
+
+    public static IEnumerable<OutsideWay> Of(NetworkView network, EndpointView endpoint)
+    {
+        EndpointRecord record = endpoint.Record;
+        OutsideRules? rules = OutsideRules.Of(record.Allow);
+        foreach (string ports in record.Labels.Find(ContainerLabels.Published)?.Split(',') ?? [])
+        {
+            yield return Published(ports, rules);
+        }
+
+        foreach (IngressPort port in record.Ingress)
+        {
+            string places = port.Hosts is { } hosts ? $"@{hosts}" : "";
+            string name = $"ingress port {port.Ports.Numbers}:{port.ContainerPorts}{places}";
+            yield return new(name, rules) { Ports = port.ContainerPorts };
+        }
+
+        if (network.Record.DriverOptions.IsRouted && endpoint.IsContainer)
+        {
+            bool isOpen = new NetworkPolicy(network).Of(endpoint) is null;
+            OutsideRules forAnybody = new([.. (record.Allow ?? []).Where(rule => rule.From.Length == 0)]);
+            yield return new($"its address on network {network.Record.Name}", isOpen ? null : forAnybody);
+        }
+    }
+
+    public static OutsideWay Published(string ports, OutsideRules? rules) => new($"published port {ports}", rules);
+
+    public bool Admits(IPAddress client, PortRange port) =>
+        Ports?.Contains(port) != false && (Rules is null || Rules.Find(client, port.Protocol, port.First) is not null);
+}
