@@ -93,7 +93,16 @@ no_process_left() {
   [ -n "$processes" ] || return 0
   # shellcheck disable=SC2086 # one word a process; some may have ended meanwhile
   kill -9 $processes 2>/dev/null || true
+  thaw_containers "$1"
   return 1
+}
+
+# With cgroup v1, a paused container takes no signal, and its host's PID 1 waits for it.
+thaw_containers() {
+  local group=/sys/fs/cgroup/freezer/$1
+  [ -d "$group" ] || return 0
+  # A group may go meanwhile. The caller tries again while a process is left.
+  find "$group" -name freezer.state -exec sh -c 'for state; do echo THAWED >"$state"; done' sh {} + 2>/dev/null || true
 }
 
 # Cuts the power of host $1: everything it ran ends at once, its disk stays.

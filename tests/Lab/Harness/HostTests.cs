@@ -66,6 +66,7 @@ public sealed class HostTests(DockerLab lab) : LabTest(lab)
     {
         await Node2.RunIdle("survivor", "--restart", "always");
         await Node2.RunIdle("victim");
+        _ = (await Node2.Docker("pause", "victim")).Output;
         _ = (await Lab.Script("crash", ["2"])).Output;
         Assert.False(await Reaches(Node1, Node2.Address));
         (await Node2.Docker("ps")).Complains("powered off");
