@@ -130,7 +130,7 @@ else
 fi
 
 check_other_installations
-for library in libnftables.so.1 libsqlite3.so.0 libssl.so.3; do
+for library in libnftables.so.1 libsqlite3.so.0 'libssl.so.[34]'; do
   "${LDCONFIG:-/sbin/ldconfig}" -p | grep -q "$library " || die "$library is missing: install the package of your system that has it"
 done
 settings=/etc/meshnet

@@ -12,7 +12,7 @@ Release: 1
 Summary: One overlay network for many Docker hosts
 License: Apache-2.0 AND MIT AND BSD-3-Clause
 # The program loads these libraries at run time, so rpmbuild does not find them. Their packages' names differ between distributions.
-Requires: libnftables.so.1()(64bit), libsqlite3.so.0()(64bit), libssl.so.3()(64bit)
+Requires: libnftables.so.1()(64bit), libsqlite3.so.0()(64bit), (libssl.so.3()(64bit) or libssl.so.4()(64bit))
 Requires: iptables, procps, ca-certificates
 
 %description
