@@ -1,4 +1,6 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Protocol.Alerts;
 using MeshNet.Protocol.Policy;
 
@@ -10,7 +12,7 @@ namespace MeshNet.Actors.Alerts;
 /// </summary>
 public sealed class CrashesActor : CoalescingActor, IWithTimers
 {
-    /// <summary>A container that exits this soon after a signal from Docker was stopped on purpose.</summary>
+    /// <summary>A container that exits this soon after a stop signal from Docker was stopped on purpose.</summary>
     private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
 
     /// <summary>Long enough for the replica to show that the other containers of a service have crashed too.</summary>
@@ -24,6 +26,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     private readonly Dictionary<string, TimeSpan> _signalled = [];
     private List<CrashedContainer> _crashed = [];
     private ContainerTable? _containers;
+    private InspectedContainers _inspected = InspectedContainers.None;
     private MeshView? _view;
 
     public CrashesActor(IActorRef mesh)
@@ -31,6 +34,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
         _mesh = mesh;
         ReceiveNewest<MeshView>(OnView);
         ReceiveNewest<ContainerTable>(containers => _containers = containers);
+        ReceiveNewest<InspectedContainers>(inspected => _inspected = inspected);
         Receive<EngineEvent>(OnEvent);
         Receive<Review>(_ => OnReview());
     }
@@ -42,6 +46,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<ContainerTable>(Self);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Context.System.EventStream.Subscribe<EngineEvent>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
         _mesh.Tell(GetMeshView.Instance);
@@ -80,7 +85,8 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
         string id = happened.ContainerId;
         switch (happened.Kind)
         {
-            case EngineEventKind.ContainerSignalled:
+            case EngineEventKind.ContainerSignalled
+                when StopDrain.IsStop(happened.Signal, _inspected.Running.GetValueOrDefault(id)?.StopSignal):
                 _signalled[id] = Now;
                 return;
             case EngineEventKind.ContainerDied:

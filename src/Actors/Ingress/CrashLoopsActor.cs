@@ -1,10 +1,14 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;
 
-/// <summary>Finds this host's <see cref="CrashingContainer"/>s, reports them, and tells the other hosts.</summary>
+/// <summary>
+/// Reports this host's mesh containers that keep crashing, and tells the other hosts of those with ingress ports, as
+/// <see cref="CrashingContainer"/>s.
+/// </summary>
 public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
 {
     /// <summary>Docker ends its own back-off once a container has run this long.</summary>
@@ -16,6 +20,10 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
     private readonly IActorRef _mesh;
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly SortedDictionary<string, Loop> _loops = new(StringComparer.Ordinal);
+
+    /// <summary>The exit codes of the containers whose last exit was an error, by id.</summary>
+    private readonly Dictionary<string, int> _errors = [];
+    private List<Problem> _withoutIngress = [];
     private ContainerTable? _containers;
     private MeshView? _view;
 
@@ -58,6 +66,15 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
 
     private void OnEvent(EngineEvent happened)
     {
+        if (happened is { Kind: EngineEventKind.ContainerDied, ExitCode: not 0 })
+        {
+            _errors[happened.ContainerId] = happened.ExitCode;
+        }
+        else if (happened.Kind is EngineEventKind.ContainerDied or EngineEventKind.ContainerDestroyed)
+        {
+            _errors.Remove(happened.ContainerId);
+        }
+
         if (happened.Kind is EngineEventKind.ContainerStarted or EngineEventKind.ContainerDied
             && _loops.TryGetValue(happened.ContainerId, out Loop? loop))
         {
@@ -67,14 +84,13 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
 
     private void Review()
     {
-        IEnumerable<EngineContainer> restarting =
-            _containers!.ById.Values.Where(one => one.Restarting && one.Labels.ContainsKey(EngineNames.IngressLabel));
-        foreach (EngineContainer container in restarting)
+        foreach (EngineContainer container in _containers!.ById.Values.Where(one => one.Restarting && IsOfMesh(one)))
         {
             _loops.TryAdd(container.Id, new(Now));
         }
 
         List<string> lines = [];
+        _withoutIngress = [];
         foreach ((string id, Loop loop) in _loops.ToArray())
         {
             EngineContainer? container = _containers.ById.GetValueOrDefault(id);
@@ -88,11 +104,19 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
             }
             else if (!isStable && Now - loop.Since >= s_delay)
             {
-                lines.AddRange(IngressLabel.Read(container.Labels[EngineNames.IngressLabel]).Ports
-                    .Select(port => CrashingContainer.Describe(container.Name, port)));
+                string label = container.Labels.GetValueOrDefault(EngineNames.IngressLabel, "");
+                ImmutableArray<IngressPort> ports = [.. IngressLabel.Read(label).Ports];
+                lines.AddRange(ports.Select(port => CrashingContainer.Describe(container.Name, port)));
+
+                // A job that a restart policy repeats ends with code 0.
+                if (ports.IsEmpty && _errors.TryGetValue(id, out int code))
+                {
+                    _withoutIngress.Add(ContainerProblems.Crashing.Raise(container.Name, (container.Name, $"{code}")));
+                }
             }
         }
 
+        Report();
         string value = string.Join('\n', lines.Take(CrashingContainer.PerHostMax));
         if (_view is not null && _view.AttributeOf(_view.Self, CrashingContainer.Attribute) != value)
         {
@@ -105,14 +129,28 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
         }
     }
 
+    private bool IsOfMesh(EngineContainer container)
+    {
+        IEnumerable<string> networks = _view?.Networks.Values.Select(network => network.Record.Name) ?? [];
+        return container.Labels.ContainsKey(EngineNames.IngressLabel)
+            || container.Labels.ContainsKey(EngineNames.NetworkLabel)
+            || container.References.Any(reference => networks.Contains(reference.NetworkName));
+    }
+
     private void Report()
     {
-        bool hasAny = _view!.AttributeOf(_view.Self, CrashingContainer.Attribute).Length > 0;
-        _problems.Report(
-            from port in hasAny ? PortContainers.All(_view) : []
+        if (_view is not { } view)
+        {
+            return;
+        }
+
+        bool hasAny = view.AttributeOf(view.Self, CrashingContainer.Attribute).Length > 0;
+        IEnumerable<Problem> withIngress =
+            from port in hasAny ? PortContainers.All(view) : []
             from one in port.Crashing
-            where one.Host == _view.Self
-            select IngressProblems.Crashing.Raise($"{one.Name} {port.Ports}", ($"{port.Ports}", port.Count, one.Name)));
+            where one.Host == view.Self
+            select IngressProblems.Crashing.Raise($"{one.Name} {port.Ports}", ($"{port.Ports}", port.Count, one.Name));
+        _problems.Report(withIngress.Concat(_withoutIngress));
     }
 
     private sealed record Tick;

@@ -88,7 +88,7 @@ public static class FailedServices
     private sealed record Failure(string Network, string Service, ServiceAnswer Answer, string Cause, bool IsExplained);
 }
 
-/// <summary>A container that has exited with an error, without a signal from Docker.</summary>
+/// <summary>A container that has exited with an error, without a stop signal from Docker.</summary>
 public sealed record CrashedContainer(string Id, string Name, int ExitCode, string Network, string Service)
 {
     /// <limit of="Management" beyond="the rest are not posted">Crashed containers of a host for a webhook</limit>

@@ -119,6 +119,14 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
         _handler(new EngineEvent(EngineEventKind.ContainerSignalled, "", "", containerId, 1) { Signal = signal });
     }
 
+    /// <summary>A container's process has ended with this code.</summary>
+    public void EmitExit(string containerId, int code)
+    {
+        Assert.NotNull(_handler);
+        EndProcess(containerId);
+        _handler(new EngineEvent(EngineEventKind.ContainerDied, "", "", containerId, 1) { ExitCode = code });
+    }
+
     /// <summary>The engine dies: its stream breaks and nothing answers.</summary>
     public void Die()
     {

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 
@@ -55,11 +56,30 @@ public sealed class CrashLoopTests : EngineTestKit
         Assert.Empty(Crashes);
     }
 
-    private void Crash(int times)
+    [Theory]
+    [InlineData("meshnet.network", 3, true)]
+    [InlineData("meshnet.network", 0, false)]
+    [InlineData("team", 3, false)]
+    public void Without_an_ingress_port_only_a_mesh_container_that_fails_is_a_problem(
+        string label, int code, bool isProblem)
+    {
+        Engine.Containers[0] = Mesh.Container('c', "shop", labels: (label, "yard"));
+        Crash(times: 5, code);
+        Assert.Equal(
+            isProblem ? ["container shop keeps crashing, and has last exited with code 3"] : [],
+            Reported().Where(problem => problem.Type == ContainerProblems.Crashing).Select(problem => problem.Message));
+
+        Advance(TimeSpan.FromSeconds(12));
+        Assert.DoesNotContain(Reported(), problem => problem.Type == ContainerProblems.Crashing);
+    }
+
+    private void Crash(int times, int code = 1)
     {
         for (int round = 0; round < times; round++)
         {
-            Become(running: false, restarting: true, EngineEventKind.ContainerDied);
+            Engine.Containers[0] = Engine.Containers[0] with { Running = false, Restarting = true };
+            Do(() => Engine.EmitExit(Shop, code));
+            Advance(TimeSpan.FromSeconds(2));
             Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
         }
     }

@@ -52,6 +52,24 @@ public sealed class HealthTests(DockerLab lab) : LabTest(lab)
         await Shows(Node1);
     }
 
+    [Fact]
+    public async Task A_crash_loop_is_a_problem_and_a_repeated_job_is_not()
+    {
+        await CreateNetworkEverywhere("yard");
+        foreach ((string name, int code) in new[] { ("job", 0), ("worker", 3) })
+        {
+            string[] options = ["--detach", "--restart", "always", "--name", name, "--network", "yard"];
+            _ = (await Node1.Docker(["run", .. options, "lab", "sh", "-c", $"sleep 1; exit {code}"])).Output;
+        }
+
+        await Shows(Node1, "container-crashing");
+        string status = (await Node2.MeshNet("status", "--all")).Stdout;
+        Assert.Contains("container worker keeps crashing, and has last exited with code 3", status);
+
+        _ = (await Node1.Docker("stop", "worker")).Output;
+        await Shows(Node1);
+    }
+
     private static async Task Shows(LabHost host, params string[] codes) => await Eventually.Becomes(
         $"{host.Name} shows {string.Join(' ', codes)}",
         async () =>

@@ -46,7 +46,11 @@ public sealed class WebhookTests : IAsyncLifetime
         _ = (await first.CreateNetwork("yard")).Output;
         await first.RunIdle("stopped", "--network", "yard");
         _ = (await first.Docker("kill", "stopped")).Output;
-        await first.Docker("run", "--name", "photos", "--network", "yard", "lab", "sh", "-c", "sleep 2; exit 3");
+        const string Reloading = "trap 'sleep 2; exit 3' HUP; touch /ready; sleep 600 & wait";
+        _ = (await first.Docker("run", "-d", "--name", "photos", "--network", "yard", "lab", "sh", "-c", Reloading))
+            .Output;
+        await Eventually.Prints("it takes signals", () => first.In("photos", "ls", "/ready"), _ => true);
+        _ = (await first.Docker("kill", "--signal", "HUP", "photos")).Output;
         LabHost sender = await Posted("service photos in network yard has no healthy container");
 
         await Daemon("stop", sender);

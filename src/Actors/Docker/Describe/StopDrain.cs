@@ -27,6 +27,10 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
     public static bool IsEnd(int signal) => signal is Terminate or Kill;
 
+    /// <summary>Whether a signal is meant to stop a container, and not, for example, to reload it.</summary>
+    /// <param name="stopSignal">The container's own; null if it has not been inspected.</param>
+    public static bool IsStop(int signal, int? stopSignal) => IsEnd(signal) || signal == stopSignal;
+
     public bool IsStopping(string id) => _stopping.ContainsKey(id);
 
     /// <summary>Docker is about to send a signal. That may turn out to be a reload, so only a container whose replicas can take over is drained this early.</summary>
@@ -49,7 +53,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         }
 
         timers.Cancel(id);
-        if (IsEnd(signal) || signal == stopSignal)
+        if (IsStop(signal, stopSignal))
         {
             Drain(id);
         }
