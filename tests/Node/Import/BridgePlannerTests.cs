@@ -143,7 +143,7 @@ public sealed class BridgePlannerTests
         Assert.Equal((Chosen, "10.9.0.128/25", "fd00:9::/64"), (network.Subnet, network.IPRange, network.IPv6Subnet));
         Assert.True(network is { Internal: true, EnableIPv6: true });
         Assert.Equal(Pairs("meshnet.keep=true", "team=blue"), network.Labels);
-        Assert.Equal(Pairs($"{Option}enable_icc=false"), network.Options);
+        Assert.Equal(Pairs($"{Option}enable_icc=false", "own-host-first=true"), network.Options);
         Assert.Equal(Pairs("nas=10.9.0.5"), network.AuxiliaryAddresses);
     }
 
