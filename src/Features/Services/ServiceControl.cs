@@ -106,7 +106,7 @@ internal sealed class ServiceControl(IMeshAccess mesh) : IServiceControl
                 $"{service.Title} has no container on any host: start one first", RefusalCode.Missing),
             [] => throw ControlException.Conflict(
                 $"{service.Title} has no container on '{Shown(text)}': give one of "
-                    + Printable.List([.. hosts.Select(NameOf).Order(StringComparer.Ordinal)]),
+                    + $"{Printable.List([.. hosts.Select(NameOf).Order(StringComparer.Ordinal)])}, or --all",
                 RefusalCode.Missing),
             var several => throw ControlException.Conflict(
                 $"several hosts are called {Shown(text)}: give one of their ids, "
@@ -126,7 +126,8 @@ internal sealed class ServiceControl(IMeshAccess mesh) : IServiceControl
         string[] unaware = [.. chosen.Unaware.Select(host => ServiceReasons.NameOf(view, host))];
         return unaware.Length == 0
             ? ""
-            : $". Not confirmed by {Printable.List(unaware)}: a host follows once it is reachable and upgraded";
+            : $". Not confirmed by {Printable.List(unaware)}. A host that is off follows when it is back, and one "
+                + "of an older version when it is upgraded";
     }
 
     private Task<MeshView> ViewAsync(CancellationToken cancellation) =>

@@ -37,6 +37,7 @@ public static class ServiceRows
         ServiceAnswer? kept = service.Parts.Select(part => ServiceRule.Among(part.Network, default, part.Endpoints))
             .FirstOrDefault(answer => answer.Host is not null);
         string host = (kept?.Host ?? choice?.Host) is { } id ? ServiceReasons.NameOf(view, id) : "";
+        host += kept is { IsWaiting: true } ? " (down)" : "";
         return (choice?.Use, kept?.Copy) switch
         {
             (ServiceUse.All, _) => "all, by choice",
@@ -76,10 +77,10 @@ public static class ServiceRows
         ServiceDirectory names = ServiceDirectory.Of(network);
         string name = NameComparer.Fold(service.Name);
         return from project in names.ProjectsWith(name).Union([""]).OrderBy(one => (one.Length == 0, one))
-               from host in view.Nodes
+               from host in view.Nodes.OrderBy(one => one.Value.Name, StringComparer.Ordinal)
                let answer = names.Resolve(ClientOn(host.Key, project), name)
                let containers = (ValueArray<ServiceContainer>)ContainersOf(answer.Eligible.Readiest, view)
-               group host.Value.Name by (project, containers, reason: ReasonOf(answer, view)) into same
+               group host.Value.Name by (project, containers, reason: ReasonOf(answer, network, view)) into same
                select new NameAnswerRow(
                    network.Record.Name, name, same.Key.project, Sorted(same), same.Key.containers, same.Key.reason);
 
@@ -87,13 +88,35 @@ public static class ServiceRows
             ServiceClient.Of(host, project, ListedService.TitleOf(project, service.Name), network);
     }
 
-    private static string ReasonOf(ServiceAnswer answer, MeshView view) => answer.Explain(view) switch
+    private static string ReasonOf(ServiceAnswer answer, NetworkView network, MeshView view)
     {
-        { Length: > 0 } reason => reason,
-        _ when answer.Eligible.Readiest.IsEmpty => "no container runs",
-        _ when answer.Eligible.HasHealthy => "every ready container gets requests",
-        _ => "no container is ready, so the readiest get the requests",
-    };
+        string reason = answer.Explain(view);
+        bool isExplained = answer.IsWaiting || answer.Reason is NameReason.Unknown or NameReason.Ambiguous;
+        if (answer.Eligible.Readiest.IsEmpty && answer.Reason != NameReason.OwnBridge && !isExplained)
+        {
+            string absence = DescribeAbsence(answer.Service, network);
+            return reason.Length > 0 ? $"{reason}, but {absence}" : absence;
+        }
+
+        if (reason.Length > 0)
+        {
+            return reason;
+        }
+
+        return answer.Eligible.HasHealthy
+            ? "every ready container gets requests"
+            : "no container is ready, so the readiest get the requests";
+    }
+
+    private static string DescribeAbsence(string service, NetworkView network)
+    {
+        ListedService[] listed =
+            [.. network.Uses.Values.SelectMany(use => use.Services).Where(one => one.Title == service)];
+        string forget = ShellCommand.Of($"meshnet service forget {service}");
+        return listed.Length > 0 && listed.All(one => one.IsRemoved)
+            ? $"the containers of {service} were removed. To free the name, run '{forget}'"
+            : $"no container of {service} runs";
+    }
 
     private static ImmutableArray<ServiceContainer> ContainersOf(IEnumerable<EndpointView> endpoints, MeshView view) =>
     [

@@ -88,22 +88,35 @@ public sealed class ServiceCheck
         }
 
         NodeId likely = copies.FirstOrDefault(host => alive.Any(one => one.Owner == host), copies[0]);
-        string hosts = Printable.List([.. copies.Select(host => Describe(view, network, host, service))]);
+        string hosts = Printable.List([.. copies.Select(Describe)]);
         return ServiceProblems.DataSplit.Raise(service, (service, hosts, ServiceReasons.NameOf(view, likely)));
+
+        string Describe(NodeId host)
+        {
+            string name = ServiceReasons.NameOf(view, host);
+            if (alive.Any(one => one.Owner == host))
+            {
+                return name;
+            }
+
+            bool isDead = endpoints.Any(one => one.Owner == host && one.IsOnDeadHost);
+            string state = isDead ? "dead" : RemainsOn(network, host, service);
+            return $"{name} ({state}, so its clients get no answer)";
+        }
     }
 
-    private static string Describe(MeshView view, NetworkView network, NodeId host, string service)
+    /// <summary>What a host has of a copy that does not run.</summary>
+    private static string RemainsOn(NetworkView network, NodeId host, string service)
     {
-        string name = ServiceReasons.NameOf(view, host);
         ListedService? removed = network.Uses.GetValueOrDefault(host)?.Services
             .FirstOrDefault(one => one is { IsRemoved: true, IsCopy: true } && one.Title == service);
         if (removed is null)
         {
-            return name;
+            return "stopped";
         }
 
         string data = DataPaths.VolumeOf(removed.DataPath) is { } volume ? $"the volume {volume}" : removed.DataPath;
-        return $"{name} (only {data}, so its clients get no answer)";
+        return $"only {data}";
     }
 
     private static IEnumerable<Problem> OfReservedNames(MeshView view) =>

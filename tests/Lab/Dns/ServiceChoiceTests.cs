@@ -36,6 +36,7 @@ public sealed class ServiceChoiceTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Lab.Script("crash", ["1"])).Output;
         await StatusHas(Node3, $"'meshnet service use shop/db {Node2.Name}'");
+        await StatusHas(Node3, $"{Node1.Name} (dead, so its clients get no answer)");
         Assert.Contains("but that host is dead", (await Node3.MeshNet("ingress", "ls")).Output);
         string answer = (await Node3.MeshNet("service", "use", "db", Node2.Name)).Output;
         Assert.Contains($"Not confirmed by {Node1.Name}", answer);
@@ -77,6 +78,8 @@ public sealed class ServiceChoiceTests(DockerLab lab) : LabTest(lab)
 
         await Compose(Node2, "wiki", "stop");
         await Eventually.Prints("it stays listed", () => Node3.MeshNet("service", "ls"), text => text.Contains("0/1"));
+        string inspected = (await Node3.MeshNet("service", "inspect", "wiki/db")).Output;
+        Assert.Contains("own project first, but no container of wiki/db runs", inspected);
         Assert.Contains("NXDOMAIN", (await Node3.In("client", "dig", "db")).Output);
         await Compose(Node2, "wiki", "down -v");
         await WritesReach(Node1, "blog");

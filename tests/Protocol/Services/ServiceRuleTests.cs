@@ -76,7 +76,7 @@ public sealed class ServiceRuleTests
 
         string problem = $"{Assert.Single(ProblemsOf(mesh))}";
 
-        Assert.Contains("shop/db has separate data on each of host1, host2", problem);
+        Assert.Contains("separate data on each of host1 (dead, so its clients get no answer), host2.", problem);
         Assert.Contains("'meshnet service use shop/db host2'", problem);
         Assert.Contains("'meshnet service use shop/db --all'", problem);
         Assert.Empty(ProblemsOf(mesh with { Choices = new() { ["shop/db"] = 2 } }));
