@@ -9,7 +9,7 @@ namespace MeshNet.Simulation.Tests;
 public sealed partial class RuleTests
 {
     private static readonly string[] Rules = [.. Enumerable.Range(1, 27).Select(number => $"R{number}")];
-    private static readonly string[] Invariants = [.. Enumerable.Range(1, 20).Select(number => $"I{number}")];
+    private static readonly string[] Invariants = [.. Enumerable.Range(1, 21).Select(number => $"I{number}")];
     private static readonly string[] Document = [.. Page("rules.md"), .. Page("simulation.md")];
 
     [Fact]
