@@ -6,7 +6,7 @@ namespace MeshNet.Architecture.Tests;
 public sealed class Names
 {
     internal const string TypeDeclaration =
-        @"^(public|internal) ((?:sealed|abstract|static|readonly|ref|unsafe|partial) )*(?:record struct|record class|record|class|struct|enum|interface|delegate [^(]+?) (?<name>\w+)(?=[\s<(:;{]|$)";
+        @"^(public|internal) ((?:sealed|abstract|closed|static|readonly|ref|unsafe|partial) )*(?:record struct|record class|record|class|struct|enum|interface|delegate [^(]+?) (?<name>\w+)(?=[\s<(:;{]|$)";
 
     [Fact]
     public void No_two_types_share_a_name() =>

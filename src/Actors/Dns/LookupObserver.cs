@@ -39,7 +39,7 @@ public sealed class LookupObserver(EndpointId endpoint, EventStream events)
 }
 
 /// <summary>On the event stream: a step in a lookup by a container that is watched or has an egress list.</summary>
-public abstract record LookupEvent(EndpointId Endpoint);
+public closed record LookupEvent(EndpointId Endpoint);
 
 /// <summary>The container asks for a name that its list does not have.</summary>
 /// <param name="CountsRefusal">The lookup is recorded as refused, unless the name is an alias.</param>

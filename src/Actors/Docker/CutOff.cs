@@ -7,9 +7,9 @@ namespace MeshNet.Actors.Docker;
 internal sealed class CutOff
 {
     /// <summary>Docker networks that had containers but no binding to the mesh when they were listed.</summary>
-    private ImmutableSortedSet<string> _unbound = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
-    private ImmutableSortedSet<string> _suspected = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
-    private ImmutableSortedSet<string> _containers = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private ImmutableSortedSet<string> _unbound = [with(StringComparer.Ordinal)];
+    private ImmutableSortedSet<string> _suspected = [with(StringComparer.Ordinal)];
+    private ImmutableSortedSet<string> _containers = [with(StringComparer.Ordinal)];
 
     public ImmutableArray<CutOffContainer> Found { get; private set; } = [];
 

@@ -45,7 +45,7 @@ public sealed class DockerActor : WorkQueueActor
     private EngineStream? _stream;
     private MeshView? _view;
     private MirrorReport? _mirrors;
-    private ImmutableSortedSet<string> _ended = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private ImmutableSortedSet<string> _ended = [with(StringComparer.Ordinal)];
     private ImmutableSortedSet<EndpointId> _missing = [];
     private DockerStatus _status = DockerStatus.Unknown;
     private long? _lastEvent;

@@ -35,7 +35,7 @@ public sealed record ShareRoot(ulong Hash);
 public sealed record Register(WireType First, WireType Last, IActorRef Receiver);
 
 /// <summary>What the transport hands to an actor.</summary>
-public abstract record Delivery
+public closed record Delivery
 {
     /// <summary>Its slot in the actor's <see cref="Inbox"/>, held until disposed.</summary>
     internal IDisposable? Place { get; init; }

@@ -5,7 +5,7 @@ using MeshNet.Docker.Engine;
 namespace MeshNet.Docker.Import;
 
 /// <summary>One operation on the local engine, and the equivalent shell command.</summary>
-public abstract record ImportStep
+public closed record ImportStep
 {
     public abstract string Command { get; }
 

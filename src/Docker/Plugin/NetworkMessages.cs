@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace MeshNet.Docker.Plugin;
 
 /// <summary>The base of all requests about a network.</summary>
-public abstract record NetworkReference : IPluginRequest
+public closed record NetworkReference : IPluginRequest
 {
     /// <summary>This engine's own id for the network.</summary>
     [JsonPropertyName("NetworkID")]

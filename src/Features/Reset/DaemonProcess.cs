@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Storage;
+using Microsoft.Win32.SafeHandles;
 using Tmds.Linux;
 
 namespace MeshNet.Features.Reset;
@@ -16,11 +17,11 @@ public static class DaemonProcess
     /// <summary>Starts this program as the daemon, and discards its log.</summary>
     public static Process Start(IEnumerable<string> arguments)
     {
-        Process daemon = Process.Start(
-            new ProcessStartInfo(Environment.ProcessPath!, ["node", .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        daemon.BeginOutputReadLine();
-        daemon.BeginErrorReadLine();
-        return daemon;
+        using SafeFileHandle nowhere = File.OpenNullHandle();
+        ProcessStartInfo start = new(Environment.ProcessPath!, ["node", .. arguments]);
+        start.StandardOutputHandle = nowhere;
+        start.StandardErrorHandle = nowhere;
+        return Process.Start(start)!;
     }
 
     /// <summary>Sends the daemon SIGTERM, as systemd would, and waits until it has released the state directory.</summary>

@@ -3,7 +3,7 @@ using MeshNet.Linux.Namespaces;
 namespace MeshNet.Linux.Links;
 
 /// <summary>What every new link, and either end of a veth, can be given.</summary>
-public abstract record LinkTemplate
+public closed record LinkTemplate
 {
     /// <summary>The longest name, in bytes (IFNAMSIZ - 1).</summary>
     public const int NameLengthMax = 15;

@@ -3,7 +3,7 @@ using MeshNet.Linux.Links;
 namespace MeshNet.Linux.Monitoring;
 
 /// <summary>Something happened in a network namespace.</summary>
-public abstract record NetworkEvent
+public closed record NetworkEvent
 {
     private NetworkEvent()
     {

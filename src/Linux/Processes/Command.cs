@@ -19,8 +19,7 @@ public static class Command
         };
         using Process process = Start(start);
         // Read both streams concurrently: a program blocks for ever on a full, unread pipe.
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> error = process.StandardError.ReadToEndAsync();
+        Task<(string Output, string Error)> printed = process.ReadAllTextAsync();
         using (process.StandardInput)
         {
             process.StandardInput.Write(input);
@@ -32,7 +31,9 @@ public static class Command
             throw new TimeoutException(
                 $"{program} {string.Join(' ', start.ArgumentList)}: still running after {timeout.TotalSeconds} s; killed.");
         }
-        return new CommandResult(process.ExitCode, output.GetAwaiter().GetResult(), error.GetAwaiter().GetResult());
+
+        (string output, string error) = printed.GetAwaiter().GetResult();
+        return new CommandResult(process.ExitCode, output, error);
     }
 
     private static Process Start(ProcessStartInfo start)

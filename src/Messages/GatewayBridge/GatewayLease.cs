@@ -12,7 +12,7 @@ public sealed record GatewayLease(
 }
 
 /// <summary>Where a lease's veth ends, who writes the container's routes, and what ends the lease.</summary>
-public abstract record LeaseKind;
+public closed record LeaseKind;
 
 /// <summary>
 /// The veth ends in the namespace of a single-interface network, which translates (docs/internals/design/egress.md).
@@ -31,7 +31,7 @@ public sealed record EndpointLease(NatEndpoint Nat) : LeaseKind, INatLease;
 /// <summary>MeshNet writes the routes of a running container. The lease ends with the container's namespace.</summary>
 /// <param name="ProcessId">The container's first process when it was connected.</param>
 /// <param name="Namespace">The inode of its network namespace, which detects reuse of the process id.</param>
-public abstract record ProcessLease(int ProcessId, ulong Namespace) : LeaseKind
+public closed record ProcessLease(int ProcessId, ulong Namespace) : LeaseKind
 {
     public LeaseRole Role { get; init; }
 }

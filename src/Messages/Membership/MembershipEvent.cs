@@ -1,7 +1,7 @@
 namespace MeshNet.Messages;
 
 /// <summary>Something that happened to a member, for the log, for <c>meshnet status</c> and for the actors that must act on it.</summary>
-public abstract record MembershipEvent : IAbout
+public closed record MembershipEvent : IAbout
 {
     private MembershipEvent()
     {

@@ -38,7 +38,7 @@ public sealed record GossipEnvelope(GossipPeer From, GossipPeer To, byte HopsLef
 }
 
 /// <summary>What an <see cref="GossipEnvelope"/> carries.</summary>
-public abstract record EnvelopeContent
+public closed record EnvelopeContent
 {
     private const byte DatagramKind = 0;
     private const byte SegmentKind = 1;

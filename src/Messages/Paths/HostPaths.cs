@@ -104,7 +104,7 @@ public sealed class HostPaths(MeshView view)
 }
 
 /// <summary>How containers' packets go to another host.</summary>
-public abstract record VxlanRoute
+public closed record VxlanRoute
 {
     private VxlanRoute()
     {

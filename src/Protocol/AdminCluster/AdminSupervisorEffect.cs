@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.AdminCluster;
 
 /// <summary>What <see cref="AdminSupervisor"/> asks of the admin system, in the order in which it must be done.</summary>
-public abstract record AdminSupervisorEffect
+public closed record AdminSupervisorEffect
 {
     private AdminSupervisorEffect()
     {

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Bootstrap;
 
 /// <summary>What the bootstrap state machines ask their host to do, in order.</summary>
-public abstract record BootstrapEffect
+public closed record BootstrapEffect
 {
     public sealed record Send(IPEndPoint To, SeedMessage Message) : BootstrapEffect;
 

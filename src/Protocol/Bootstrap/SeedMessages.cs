@@ -4,7 +4,7 @@ namespace MeshNet.Protocol.Bootstrap;
 /// <param name="Round">A nonce that the answer repeats, so that a late or replayed answer does not count.</param>
 /// <param name="Target">The address that was probed. A host with several addresses may answer from another.</param>
 /// <param name="Address">The sender's advertised address.</param>
-public abstract record SeedMessage(ulong Round, IPEndPoint Target, IPEndPoint Address)
+public closed record SeedMessage(ulong Round, IPEndPoint Target, IPEndPoint Address)
 {
     private const byte ProbeType = 1;
     private const byte AnswerType = 2;

@@ -10,7 +10,7 @@ internal sealed class CopiedContainers(MeshContext context)
     private static readonly TimeSpan s_restartTimeout = TimeSpan.FromMinutes(5);
 
     private readonly SortedDictionary<EndpointId, (NodeId Host, TimeSpan Until)> _refused = [];
-    private ImmutableSortedSet<string> _local = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private ImmutableSortedSet<string> _local = [with(StringComparer.Ordinal)];
 
     /// <param name="containers">The ids of all containers of this host.</param>
     public void Follow(ImmutableSortedSet<string> containers)

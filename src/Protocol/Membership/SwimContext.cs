@@ -96,7 +96,7 @@ public sealed record SwimIdentity(NodeId Id, string Name, IPEndPoint Address, ui
 }
 
 /// <summary>Membership's side effects, to be executed in order.</summary>
-public abstract record SwimEffect
+public closed record SwimEffect
 {
     private SwimEffect()
     {

@@ -3,7 +3,7 @@ using MeshNet.Protocol.Keys;
 namespace MeshNet.Protocol.Mesh;
 
 /// <summary>A side effect of the mesh state machine, run once its writes are on disk. No other kinds exist.</summary>
-public abstract record Effect
+public closed record Effect
 {
     private Effect()
     {

@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>What <see cref="PathProber"/> asks the actors to do, in order.</summary>
-public abstract record PathEffect
+public closed record PathEffect
 {
     /// <summary>Sent to the peer after the effect, unless that failed.</summary>
     public (NodeId Peer, IWireMessage Message)? Then { get; init; }

@@ -70,7 +70,7 @@ internal sealed class PingProbes(ProbeContext context, int peersMax)
 }
 
 /// <summary>To the transport: a test for doctor or trace.</summary>
-public abstract record PathTest;
+public closed record PathTest;
 
 /// <summary>Pings a path once, or searches its MTU with pings. Reply: <see cref="Pinged"/> or a refusal.</summary>
 /// <param name="Bytes">The size that should fit, including the IP header.</param>

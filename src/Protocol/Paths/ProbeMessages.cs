@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Paths;
 
 /// <summary>To the transport, for <see cref="PathProber"/>: what the actors that execute its effects have read or done.</summary>
-public abstract record ProbeInput;
+public closed record ProbeInput;
 
 /// <summary>What there is to probe beside the links and the tunnels.</summary>
 /// <param name="Plain">The plain paths to live hosts that share a network with this one.</param>

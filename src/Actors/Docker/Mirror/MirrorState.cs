@@ -8,7 +8,7 @@ namespace MeshNet.Actors.Docker.Mirror;
 /// </summary>
 internal sealed record MirrorState
 {
-    private static readonly ImmutableSortedSet<string> s_noIds = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedSet<string> s_noIds = [with(StringComparer.Ordinal)];
 
     public MeshView? View { get; private init; }
 

@@ -1,7 +1,7 @@
 namespace MeshNet.Actors.Docker.Mirror;
 
 /// <summary>One step towards reconciling the engine's networks with the mesh's.</summary>
-public abstract record MirrorStep
+public closed record MirrorStep
 {
     private MirrorStep()
     {
@@ -32,7 +32,7 @@ public abstract record MirrorStep
         RegisterIpamOnly(var engine) => DockerProblems.IpamRefused.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
         Announce(var engine) => DockerProblems.NetworkStray.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
         Rebind(var engine, _) => DockerProblems.NetworkStray.Raise(Name, (network: Name, error: reason, id: ShortId(engine))),
-        _ => DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)),
+        Create => DockerProblems.NetworkRefused.Raise(Name, (network: Name, error: reason)),
     };
 
     private static string ShortId(EngineNetwork network) => EndpointRecord.ShortId(network.Id);

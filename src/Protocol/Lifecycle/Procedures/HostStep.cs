@@ -1,7 +1,7 @@
 namespace MeshNet.Protocol.Lifecycle.Procedures;
 
 /// <summary>What a <see cref="HostProcedure"/> asks of the daemon or the simulator.</summary>
-public abstract record HostStep
+public closed record HostStep
 {
     /// <summary>Commits these rows, and then a new identity.</summary>
     public sealed record CreateIdentity(ImmutableArray<StoreWrite> Rows) : HostStep;
