@@ -1,4 +1,4 @@
-using MeshNet.Actors.Dns;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors;
 
@@ -11,23 +11,4 @@ public sealed record MeshActors(IActorRef Mesh, IActorRef Driver, IActorRef Name
 {
     /// <summary>The features' actors that answer <see cref="ContainerJoining"/>.</summary>
     public ImmutableArray<IActorRef> JoinHooks { get; init; } = [];
-}
-
-/// <summary>
-/// To a feature, before a container that joins a network gets its gateway; for one that is attached by label, also
-/// afterwards. Reply: <see cref="Acknowledged"/>, or <see cref="Refused"/> to fail the join.
-/// </summary>
-/// <param name="View">A view that has the endpoint.</param>
-/// <param name="Sandbox">What is, or will be, the container's network namespace; null for the same.</param>
-/// <param name="Labels">Null if Docker did not name the container in time.</param>
-/// <param name="UsesOwnGateway">The container gets a link to MeshNet's gateway bridge instead of Docker's.</param>
-public sealed record ContainerJoining(
-    MeshView View,
-    ImmutableArray<EndpointId> Endpoints,
-    NameSandbox? Sandbox,
-    ImmutableSortedDictionary<string, string>? Labels,
-    bool UsesOwnGateway)
-{
-    /// <summary>The endpoint whose gateway the container loses, if that is why it gets another.</summary>
-    public EndpointId? Leaving { get; init; }
 }

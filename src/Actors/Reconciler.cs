@@ -286,19 +286,6 @@ public abstract class Reconciler<TDesired> : TaskActor, IWithTimers, IBlocks
     }
 }
 
-/// <summary>Why a reconciler runs.</summary>
-public enum Pass
-{
-    /// <summary>The desired state may have changed, and only the difference is applied.</summary>
-    Change,
-
-    /// <summary>Everything is compared, for a retry or because the kernel reported a change.</summary>
-    Resync,
-
-    /// <summary>Everything is compared, because the interval has passed.</summary>
-    Periodic,
-}
-
 /// <param name="Part">The label of its repairs in <c>meshnet_repairs_total</c>.</param>
 /// <param name="Interval">Between resyncs, which bounds how long drift lasts.</param>
 public sealed record ReconcilerOptions(string Part, TimeSpan Interval)

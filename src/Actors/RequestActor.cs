@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Containers;
+
 namespace MeshNet.Actors;
 
 /// <summary>

@@ -4,6 +4,7 @@ using MeshNet.Hosting.Service;
 using MeshNet.Linux.Dns;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;

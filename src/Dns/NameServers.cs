@@ -3,6 +3,7 @@ using MeshNet.Actors.Dns;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Dns;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using MeshNet.Actors.Dns;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Dns;
 

@@ -12,8 +12,7 @@ public sealed class Cycles
             + "Replication Requests Views Wire",
         ["Protocol"] = "Bridges Clients Endpoints Epochs Expose Ipam Keys Membership Mesh Networks Ownership "
             + "Replication",
-        ["Actors"] = ". Dns Docker Docker/Describe Docker/Inspect Docker/Labels Docker/Local Docker/Mirror "
-            + "Docker/Repair Driver Expose Firewall GatewayBridge Gossip HostSubnets Membership MeshNode Paths "
+        ["Actors"] = ". Dns Docker/Local Driver Expose Firewall GatewayBridge Gossip Membership MeshNode Paths "
             + "Transport Transport/Sealing",
     };
 

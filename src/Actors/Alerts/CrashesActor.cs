@@ -1,7 +1,6 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
-using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Protocol.Alerts;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Alerts;

@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Policy;
 

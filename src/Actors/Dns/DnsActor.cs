@@ -2,6 +2,7 @@ using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Dns;
@@ -75,7 +76,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Context.System.EventStream.Subscribe<ExitResolvers>(Self);
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
         // Request the view, so that a restarted actor need not wait for the next change.
         _mesh.Tell(GetMeshView.Instance);

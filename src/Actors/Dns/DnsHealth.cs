@@ -1,5 +1,4 @@
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ipam;
 
 namespace MeshNet.Actors.Dns;

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Dns;
@@ -49,19 +50,6 @@ public interface INameServer : IAsyncDisposable
 
 /// <summary>What could not be installed in a sandbox, and what was installed again because something else had removed it.</summary>
 public sealed record SandboxRepairs(KernelResult Dns, KernelResult VirtualIps);
-
-/// <summary>A sandbox in which MeshNet serves DNS.</summary>
-/// <param name="Path">The network namespace's file.</param>
-/// <param name="EngineResolver">The sandbox has Docker's embedded resolver, which knows more names.</param>
-/// <param name="ResolverFile">The host path of the container's resolv.conf if it must be pointed at this server; else null.</param>
-public sealed record NameSandbox(string Path, bool EngineResolver, string? ResolverFile)
-{
-    /// <inheritdoc cref="EndpointSandbox.IsResolverFileForeign"/>
-    public bool IsResolverFileForeign { get; init; }
-
-    /// <inheritdoc cref="EndpointSandbox.HasOwnGateway"/>
-    public bool HasOwnGateway { get; init; }
-}
 
 /// <summary>Counters of this host's DNS servers since the daemon started.</summary>
 /// <param name="Queries">All received.</param>

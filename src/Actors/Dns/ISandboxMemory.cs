@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Containers;
+
 namespace MeshNet.Actors.Dns;
 
 /// <summary>Persists the sandboxes that have DNS across daemon restarts, but not reboots: Docker reports a sandbox only once (I3).</summary>

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Dns;

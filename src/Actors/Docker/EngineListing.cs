@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Containers;
+
 namespace MeshNet.Actors.Docker;
 
 /// <summary>A snapshot of the engine's networks and containers.</summary>
@@ -65,3 +67,9 @@ internal sealed record ListingWanted;
 
 /// <summary>To the child actors: the engine is unreachable. Calls in progress fail by themselves; start no new ones.</summary>
 internal sealed record EngineAway;
+
+/// <summary>From a child actor: it has changed a container in a way for which Docker sends no event.</summary>
+internal sealed record LookupWanted(string ContainerId);
+
+/// <summary>On the event stream: Docker has named the container that it is connecting to a mesh network.</summary>
+public sealed record ContainerConnecting(string Name);

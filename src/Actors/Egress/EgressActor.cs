@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 
@@ -97,7 +97,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Context.System.EventStream.Subscribe<LookupEvent>(Self);
         Context.System.EventStream.Subscribe<ProcessHeld>(Self);
         Context.System.EventStream.Subscribe<InspectedContainers>(Self);
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         _parts.Membership.Tell(new GetMembershipView());
     }
 

@@ -1,6 +1,4 @@
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Inspect;
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Egress;

@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Firewall;
 
@@ -45,7 +45,7 @@ internal sealed class FirewallActor : TaskActor, IWithTimers, IBlocks
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<ProxiedPorts>(Self);
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), Interval);
     }
 

@@ -1,8 +1,6 @@
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Inspect;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.GatewayBridge;
 
@@ -45,7 +43,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
 
     protected override void PreStart()
     {
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         Context.System.EventStream.Subscribe<InspectedContainers>(Self);
     }
 

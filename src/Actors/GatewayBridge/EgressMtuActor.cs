@@ -1,6 +1,6 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.GatewayBridge;
 
@@ -30,7 +30,7 @@ public sealed class EgressMtuActor : WorkQueueActor
         Receive<Ended>(OnEnded);
     }
 
-    protected override void PreStart() => LocalContainersActor.Subscribe(Context);
+    protected override void PreStart() => Context.SubscribeToContainers();
 
     protected override void PostStop() => Array.ForEach([.. _limits.Keys], Drop);
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
 

@@ -1,8 +1,5 @@
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Inspect;
-using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.GatewayBridge;
 
@@ -53,7 +50,7 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
 
     protected override void PreStart()
     {
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
     }

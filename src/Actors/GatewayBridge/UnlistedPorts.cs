@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Actors.GatewayBridge;
 
 /// <summary>Docker lists no ports on a single-interface network. This finds where that does harm.</summary>

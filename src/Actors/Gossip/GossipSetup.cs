@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Random;
 

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Actors.HostSubnets;
 
 /// <summary>Published on the event stream: all subnets of other drivers' Docker networks.</summary>

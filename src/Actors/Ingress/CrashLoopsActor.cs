@@ -1,6 +1,6 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Ingress;

@@ -1,8 +1,7 @@
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Transit;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 
@@ -102,7 +101,7 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Context.System.EventStream.Subscribe<TransitState>(Self);
         _transit?.Tell(new GetTransitState());
         Context.System.EventStream.Subscribe<EngineEvent>(Self);
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
     }
 
     protected override IngressRoute[]? Desire()

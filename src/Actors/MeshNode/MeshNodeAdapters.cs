@@ -1,6 +1,6 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Transport;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.MeshNode;
 

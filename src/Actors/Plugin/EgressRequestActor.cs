@@ -1,5 +1,5 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Plugin;
 
@@ -35,7 +35,7 @@ internal sealed class EgressRequestActor(
 
     private void AwaitContainer(Predicate<LocalContainer> isReady, Action<LocalContainer> then, Action<string> late)
     {
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         Await<LocalContainers>("Docker", all => Check(all.With(sandbox.Join.Endpoint)), late, s_startTimeout);
 
         void Check(LocalContainer? container)

@@ -1,7 +1,6 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;
 

@@ -1,6 +1,6 @@
-using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Plugin;
 

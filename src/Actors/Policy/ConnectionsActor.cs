@@ -1,11 +1,10 @@
 using System.Text;
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
@@ -61,7 +60,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
         Context.System.EventStream.Subscribe<ConnectionsCounted>(Self);
-        LocalContainersActor.Subscribe(Context);
+        Context.SubscribeToContainers();
         _history.Add(_store.Read(Buckets.Connections).Select(Decode).OfType<ConnectionRecord>());
         _history.MarkSaved();
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Policy;

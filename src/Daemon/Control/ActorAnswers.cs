@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;

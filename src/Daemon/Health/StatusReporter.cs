@@ -1,5 +1,5 @@
 using MeshNet.Actors;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Transport;
 using MeshNet.Contracts;

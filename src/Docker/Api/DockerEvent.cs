@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Api;
 
 /// <summary>A change of the mesh, as Docker's event stream would name it.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 
 namespace MeshNet.Docker.Api;

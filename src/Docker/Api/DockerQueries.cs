@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Docker.Api;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using MeshNet.Actors.Docker;
 using MeshNet.Linux.Host;
 using MeshNet.Protocol.Services;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Docker.DotNet.Models;
-using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Docker.Engine;

@@ -1,5 +1,4 @@
 using Docker.DotNet.Models;
-using MeshNet.Actors.Docker;
 
 namespace MeshNet.Docker.Engine;
 
@@ -37,7 +36,7 @@ internal sealed class DockerIpv6Forwarding(EngineAdapter engine)
     }
 
     /// <summary>Without ip6tables, IPv6 leaves none of Docker's bridges, and nothing would guard forwarding.</summary>
-    private static bool WouldGuardForwarding(Actors.Docker.EngineDescription description) =>
+    private static bool WouldGuardForwarding(MeshNet.Messages.EngineDescription description) =>
         DockerdConfiguration.Find() is { } options
         && options.IsOn("ip-forward")
         && options.IsOn("ip6tables")

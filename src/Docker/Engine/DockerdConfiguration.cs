@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Docker.Engine;
 

@@ -3,7 +3,8 @@ using Docker.DotNet;
 using Docker.DotNet.Models;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
-using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
+using MeshNet.Protocol.Containers;
+using EngineDescription = MeshNet.Messages.EngineDescription;
 using Version = System.Version;
 
 namespace MeshNet.Docker.Engine;

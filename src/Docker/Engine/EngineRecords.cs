@@ -2,10 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.GatewayBridge;
 using ContainerHealth = Docker.DotNet.Models.Health;
-using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
+using EngineDescription = MeshNet.Messages.EngineDescription;
 
 namespace MeshNet.Docker.Engine;
 

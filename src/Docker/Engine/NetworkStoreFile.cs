@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using MeshNet.Actors.Docker;
 using MeshNet.Linux.Files;
 using Microsoft.Win32.SafeHandles;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors;
 
 namespace MeshNet.Docker.Engine;
 

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Import;
 
 /// <summary>

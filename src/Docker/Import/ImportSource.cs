@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Import;
 
 /// <summary>The system that shares the old network between hosts.</summary>

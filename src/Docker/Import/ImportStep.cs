@@ -1,5 +1,4 @@
 using System.Text;
-using MeshNet.Actors.Docker;
 using MeshNet.Docker.Engine;
 
 namespace MeshNet.Docker.Import;

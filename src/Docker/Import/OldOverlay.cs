@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Import;
 
 /// <summary>A network of Docker's own overlay driver, as this host's engine shows it.</summary>

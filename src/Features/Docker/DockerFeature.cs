@@ -1,5 +1,5 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Dns;

@@ -1,10 +1,10 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Egress;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.RtNetlink;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Features.GatewayBridge;

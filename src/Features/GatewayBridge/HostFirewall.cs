@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Firewall;
 using MeshNet.Diagnostics.Firewall;
 using MeshNet.Docker.Engine;
@@ -10,6 +9,7 @@ using MeshNet.Linux.FirewallProbes;
 using MeshNet.Linux.GatewayBridge;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Nftables;
+using MeshNet.Protocol.Containers;
 using static MeshNet.Linux.Firewall.ForwardRules;
 
 namespace MeshNet.Features.GatewayBridge;

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;

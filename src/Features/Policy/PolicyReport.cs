@@ -1,10 +1,9 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.Policy;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Trace;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 

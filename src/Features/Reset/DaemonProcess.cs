@@ -18,9 +18,11 @@ public static class DaemonProcess
     public static Process Start(IEnumerable<string> arguments)
     {
         using SafeFileHandle nowhere = File.OpenNullHandle();
-        ProcessStartInfo start = new(Environment.ProcessPath!, ["node", .. arguments]);
-        start.StandardOutputHandle = nowhere;
-        start.StandardErrorHandle = nowhere;
+        ProcessStartInfo start = new(Environment.ProcessPath!, ["node", .. arguments])
+        {
+            StandardOutputHandle = nowhere,
+            StandardErrorHandle = nowhere,
+        };
         return Process.Start(start)!;
     }
 

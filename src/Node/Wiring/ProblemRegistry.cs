@@ -1,7 +1,6 @@
 using MeshNet.Actors;
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Paths;
 using MeshNet.Daemon.Control;

@@ -9,7 +9,7 @@ namespace MeshNet.Protocol.Policy;
 /// </summary>
 public static class AllowLabel
 {
-    public const string Name = "meshnet.allow";
+    public const string Name = EngineNames.AllowLabel;
 
     /// <limit of="Containers" beyond="the rest are ignored">Rules in <c>meshnet.allow</c></limit>
     public const int RulesMax = 64;

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 

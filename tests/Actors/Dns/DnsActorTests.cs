@@ -1,5 +1,5 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Dns;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Tests.Dns;

@@ -1,8 +1,8 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Tests.Support;

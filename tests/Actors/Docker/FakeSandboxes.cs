@@ -1,7 +1,7 @@
-using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Tests.Dns;
 using MeshNet.Actors.Tests.Support;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Tests.Docker;

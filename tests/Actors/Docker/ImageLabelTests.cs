@@ -1,8 +1,7 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Tests.Support;
+using MeshNet.Protocol.Containers;
 using LabelMap = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 
 namespace MeshNet.Actors.Tests.Docker;

@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,5 +1,4 @@
-using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,6 +1,5 @@
-using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

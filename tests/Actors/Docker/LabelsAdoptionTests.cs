@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Actors.Tests.Docker;
 
 public sealed class LabelsAdoptionTests : LabelsTestKit

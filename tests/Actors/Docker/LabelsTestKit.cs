@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Actors.Tests.Docker;
 
 /// <summary>Views and engine objects with everything that a test does not care about filled in.</summary>

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Mirror;
 using MeshNet.Protocol;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.Tests.Docker;
 

@@ -1,6 +1,6 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Docker;
 

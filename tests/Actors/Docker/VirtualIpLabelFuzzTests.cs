@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 using MeshNet.Testing;
 
 namespace MeshNet.Actors.Tests.Docker;

@@ -1,9 +1,9 @@
-using MeshNet.Actors.Dns;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;

@@ -1,8 +1,8 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Firewall;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;
 using MeshNet.Actors.Tests.GatewayBridge;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Tests.Firewall;
 

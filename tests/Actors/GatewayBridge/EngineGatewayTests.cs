@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Tests.Driver;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.GatewayBridge;
 
 namespace MeshNet.Actors.Tests.GatewayBridge;

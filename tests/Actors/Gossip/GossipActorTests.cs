@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Membership;
 using MeshNet.Actors.Tests.Support;

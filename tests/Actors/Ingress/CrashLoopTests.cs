@@ -1,5 +1,4 @@
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 

@@ -1,7 +1,7 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Actors.Transit;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Tests.Ingress;

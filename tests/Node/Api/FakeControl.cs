@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -15,6 +14,7 @@ using MeshNet.Features.Ingress;
 using MeshNet.Features.Policy;
 using MeshNet.Features.Services;
 using MeshNet.Node.Wiring;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Paths;

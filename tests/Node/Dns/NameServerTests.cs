@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Dns;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Node.Tests.Dns;
 

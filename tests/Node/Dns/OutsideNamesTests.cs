@@ -1,5 +1,5 @@
-using MeshNet.Actors.Dns;
 using MeshNet.Dns;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

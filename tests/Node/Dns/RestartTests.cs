@@ -1,10 +1,10 @@
 using System.Text;
 using Akka.Event;
-using MeshNet.Actors.Dns;
 using MeshNet.Dns;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using Tmds.Linux;
 

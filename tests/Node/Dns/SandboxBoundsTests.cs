@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Dns;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

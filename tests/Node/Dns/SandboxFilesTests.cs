@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Dns;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Node.Tests.Dns;
 

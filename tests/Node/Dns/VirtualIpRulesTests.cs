@@ -1,6 +1,7 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Dns;
 using MeshNet.Linux.Dns;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Node.Tests.Dns;

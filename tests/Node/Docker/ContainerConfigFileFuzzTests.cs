@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Docker.Engine;
 using MeshNet.Testing;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MeshNet.Actors.Docker;
 using MeshNet.Docker.Engine;
 
 namespace MeshNet.Node.Tests.Docker;

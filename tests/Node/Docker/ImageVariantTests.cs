@@ -1,5 +1,4 @@
 using Docker.DotNet;
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
 using MeshNet.Docker.Engine;
 using MeshNet.Hosting.Storage;

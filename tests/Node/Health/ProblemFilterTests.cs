@@ -1,7 +1,6 @@
 using Akka.Actor;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Health;
 using MeshNet.Daemon.Health;
 using MeshNet.Node.Wiring;

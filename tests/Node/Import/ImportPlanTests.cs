@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Docker.Import;
 
 namespace MeshNet.Node.Tests.Import;

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Contracts;
 using MeshNet.Daemon.AdminCluster;
 using MeshNet.Docker.Api;
 using MeshNet.Node.Tests.Api;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Node.Tests.Reference;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Architecture.Tests;
 using MeshNet.Node.Tests.Api;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Node.Tests.Reference;
 

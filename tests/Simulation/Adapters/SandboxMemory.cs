@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Identity;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Simulation.Adapters;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Replication;
 
@@ -98,7 +98,7 @@ internal static class Report
             text.AppendLine($"  binding {engine[..8]} → {network.ToShortString()}");
         }
 
-        foreach (Actors.Docker.EngineNetwork network in host.Engine.Networks.Values)
+        foreach (MeshNet.Messages.EngineNetwork network in host.Engine.Networks.Values)
         {
             text.AppendLine($"  engine {network.Id[..8]} {network.Name} {network.Subnets[0]} {network.Attachments.Length} attached");
         }

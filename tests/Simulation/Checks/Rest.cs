@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;

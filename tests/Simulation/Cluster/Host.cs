@@ -2,7 +2,7 @@ using Akka.Actor;
 using MeshNet.Actors;
 using MeshNet.Actors.Bridges;
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker;
+using MeshNet.Actors.Docker.Connection;
 using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Driver;
 using MeshNet.Actors.Egress;

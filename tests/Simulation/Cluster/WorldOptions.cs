@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker;
+using MeshNet.Actors;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 

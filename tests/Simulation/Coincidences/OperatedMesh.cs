@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Bootstrap;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Simulation.Adapters;

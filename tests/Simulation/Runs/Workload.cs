@@ -118,7 +118,7 @@ internal sealed class Workload(World world, SplitMix64 random)
         });
         Host host = world.Hosts.First(host => host.Engine == engine);
         if (subnet.Length == 0
-            && engine.Networks.TryGetValue(id, out Actors.Docker.EngineNetwork? made)
+            && engine.Networks.TryGetValue(id, out MeshNet.Messages.EngineNetwork? made)
             && Block.TryParse(made.Subnets[0], out Block automatic)
             && automatic.Overlaps(host.Routes.Own))
         {

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Dns;
 using MeshNet.Simulation.Adapters;
 

@@ -1,6 +1,6 @@
-using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Docker.Describe;
 

@@ -1,7 +1,4 @@
-using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Inspect;
-using MeshNet.Actors.Docker.Labels;
-using MeshNet.Actors.Docker.Local;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
 namespace MeshNet.Actors.Docker.Describe;

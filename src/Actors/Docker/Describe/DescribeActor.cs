@@ -1,7 +1,7 @@
 using MeshNet.Actors.Docker.Inspect;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
 using MeshNet.Protocol.Policy;
 using MeshNet.Protocol.Services;

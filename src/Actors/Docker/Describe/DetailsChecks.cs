@@ -1,4 +1,5 @@
 using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Docker.Describe;
 

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Containers;
+
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>Reports containers that have exited without word from the engine, because it is down or hangs. Their next inspection undoes a wrong report.</summary>

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Endpoints;
 using LabelMap = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Describe;

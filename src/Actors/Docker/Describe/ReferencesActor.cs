@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker.Inspect;
 using MeshNet.Actors.Docker.Repair;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Describe;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Endpoints;
 using LabelMap = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Docker.Describe;

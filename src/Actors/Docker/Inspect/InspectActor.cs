@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Describe;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Docker.Inspect;
 
@@ -131,3 +131,6 @@ internal sealed class InspectActor : WorkQueueActor
 
     private sealed record NetworkGone(string Id);
 }
+
+/// <summary>To the inspector: a container's details may be stale, although no event has said so.</summary>
+internal sealed record InspectionWanted(string ContainerId);

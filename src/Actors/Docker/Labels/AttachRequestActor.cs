@@ -1,5 +1,4 @@
-using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Describe;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Labels;

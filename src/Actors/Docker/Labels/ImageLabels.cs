@@ -1,4 +1,5 @@
 using MeshNet.Actors.Gossip;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Mesh;
 using LabelMap = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 

@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Ingress;

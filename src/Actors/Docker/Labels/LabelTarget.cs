@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Actors.Docker.Labels;
@@ -31,12 +29,4 @@ internal sealed record LabelTarget(string Id, string Name, string NetworkMode, L
             IsFromFile = container.IsFromFile,
         }
         : null;
-}
-
-/// <summary>The endpoint of a labelled container, for which the engine has no id.</summary>
-public static class LabelEndpoint
-{
-    /// <summary>Derived from the container id and the network name in the label, which are immutable, so retries, restarts and upgrades get the same id.</summary>
-    public static EndpointId Of(string containerId, string networkName) => new(BinaryPrimitives.ReadUInt128BigEndian(
-        SHA256.HashData(Encoding.UTF8.GetBytes($"{containerId} {networkName}"))));
 }

@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Containers;
+
 namespace MeshNet.Actors.Docker.Labels;
 
 /// <summary>The labels actor's state for one container. At most one request actor works on it at a time.</summary>

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Networks;
 
 namespace MeshNet.Actors.Docker.Labels;

@@ -1,5 +1,5 @@
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Gossip;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Dns;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 

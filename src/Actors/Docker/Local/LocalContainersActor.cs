@@ -1,7 +1,7 @@
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 
 namespace MeshNet.Actors.Docker.Local;
@@ -95,13 +95,6 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             "containers",
             (setup, parts) => new LocalContainersActor(reader, saved, processes, setup.Adapters.Store, parts.Mesh));
         return feature with { IsJoinHook = true };
-    }
-
-    /// <summary>Has an actor sent the current containers, and every change.</summary>
-    public static void Subscribe(IActorContext subscriber)
-    {
-        subscriber.System.EventStream.Subscribe<LocalContainers>(subscriber.Self);
-        subscriber.System.EventStream.Publish(new LocalContainersWanted());
     }
 
     protected override void PreStart()

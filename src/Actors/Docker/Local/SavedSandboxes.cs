@@ -1,5 +1,6 @@
 using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Docker.Local;
 

@@ -1,4 +1,4 @@
-using MeshNet.Actors.Docker.Labels;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Policy;

@@ -1,4 +1,5 @@
 using MeshNet.Actors.Gossip;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Mesh;
 
 namespace MeshNet.Actors.Docker.Repair;

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol;
+using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Docker.Repair;
 

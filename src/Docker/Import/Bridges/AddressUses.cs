@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Import.Bridges;
 
 /// <summary>Finds the containers that rely on an address which a move changes. Pure.</summary>

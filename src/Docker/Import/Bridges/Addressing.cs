@@ -1,5 +1,3 @@
-using MeshNet.Actors.Docker;
-
 namespace MeshNet.Docker.Import.Bridges;
 
 /// <summary>The addresses of the network that containers move to.</summary>

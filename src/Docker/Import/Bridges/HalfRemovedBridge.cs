@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using MeshNet.Actors.Docker;
 using MeshNet.Linux.Files;
 
 namespace MeshNet.Docker.Import.Bridges;

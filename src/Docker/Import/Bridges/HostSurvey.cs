@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Endpoints;
 
 namespace MeshNet.Docker.Import.Bridges;

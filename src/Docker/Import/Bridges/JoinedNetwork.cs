@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 
 namespace MeshNet.Docker.Import.Bridges;

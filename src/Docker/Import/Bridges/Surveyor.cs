@@ -2,14 +2,13 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Docker.DotNet.Models;
-using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Labels;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Docker.Engine;
 using MeshNet.Linux.Ingress;
-using EngineDescription = MeshNet.Actors.Docker.EngineDescription;
+using MeshNet.Protocol.Containers;
+using EngineDescription = MeshNet.Messages.EngineDescription;
 
 namespace MeshNet.Docker.Import.Bridges;
 

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Protocol.Networks;
 
