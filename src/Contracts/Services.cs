@@ -25,6 +25,18 @@ public sealed record ServiceRow(
 
     /// <summary>The operator has declared its containers replicas.</summary>
     public bool ChosenAll { get; init; }
+
+    /// <summary>
+    /// "healthy"; "degraded" if some containers have failed; "failed" if its clients have no healthy one for that
+    /// reason; or "idle" if its containers are stopped, paused or starting.
+    /// </summary>
+    public string State { get; init; } = "";
+
+    /// <summary>Why it is not healthy; empty if it is.</summary>
+    public string Cause { get; init; } = "";
+
+    /// <summary>What to do about that; empty if nothing.</summary>
+    public string Advice { get; init; } = "";
 }
 
 /// <summary>A service, and who gets which container under its name.</summary>

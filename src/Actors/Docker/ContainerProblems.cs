@@ -55,17 +55,6 @@ public static class ContainerProblems
         Help = "Labels that match `docker-api.label-prefixes` are copied to every host, and shown to every container that mounts the mesh's Docker API.",
     };
 
-    public static readonly ProblemType<(string container, string code)> Crashing = new(
-        "container-crashing",
-        Severity.Warning,
-        "container {container} keeps crashing, and has last exited with code {code}",
-        Remedy.Inspect("docker logs {container}"))
-    {
-        Help = "Correct what the container's log names, or stop the container. One counts as crashing if Docker "
-            + "restarts it, and it fails again within 10 s. With an ingress port, its problem is "
-            + "`ingress-container-crashing`.",
-    };
-
     public static readonly ProblemType<string> NotUpdated = new(
         "container-not-updated", Severity.Notice, "a container's names or health could not be updated in the mesh: {reason}", Remedy.Inspect("meshnet endpoint ls"))
     {

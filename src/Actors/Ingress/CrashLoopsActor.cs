@@ -2,6 +2,7 @@ using MeshNet.Actors.Docker;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Ingress;
 
@@ -111,7 +112,7 @@ public sealed class CrashLoopsActor : CoalescingActor, IWithTimers
                 // A job that a restart policy repeats ends with code 0.
                 if (ports.IsEmpty && _errors.TryGetValue(id, out int code))
                 {
-                    _withoutIngress.Add(ContainerProblems.Crashing.Raise(container.Name, (container.Name, $"{code}")));
+                    _withoutIngress.Add(ServiceProblems.Crashing.Raise(container.Name, (container.Name, $"{code}")));
                 }
             }
         }

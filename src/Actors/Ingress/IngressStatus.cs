@@ -158,13 +158,11 @@ public static class IngressProblems
     };
 
     public static readonly ProblemType<(string port, string count, string container)> Crashing = new(
-        "ingress-container-crashing",
-        Severity.Critical,
+        ServiceProblems.Crashing,
         "ingress port {port} has {count} containers running, because container {container} keeps crashing",
         Remedy.Inspect("docker logs {container}"))
     {
-        Help = "Correct what the container's log names, or stop the container. One counts as crashing if Docker "
-            + "restarts it, and it ends again within 10 s.",
+        Severity = Severity.Critical,
     };
 
     internal static Problem Of(IngressFinding finding, string container) =>

@@ -98,18 +98,24 @@ public static class ServiceCommands
         ? $"{route}/{Uri.EscapeDataString(name)}"
         : throw new CliException($"'{name}' is not a service's name: see 'meshnet service ls'");
 
-    private static void PrintRows(TextWriter output, IEnumerable<ServiceRow> rows) => Table.Print(
-        output,
-        ["NAME", "NETWORKS", "HOSTS", "READY", "PORTS", "CLIENTS USE"],
-        rows.Select(row => new[]
+    private static void PrintRows(TextWriter output, IEnumerable<ServiceRow> rows)
+    {
+        Table.Print(output, ["NAME", "NETWORKS", "HOSTS", "READY", "PORTS", "CLIENTS USE"], rows.Select(CellsOf));
+        foreach (ServiceRow row in rows.Where(row => row.State is "failed" or "degraded"))
         {
-            row.Name,
-            Cell(row.Networks),
-            Cell(row.Hosts),
-            $"{row.Ready}/{row.Containers}",
-            Cell([.. row.Ports, .. row.IngressPorts.Select(port => $"ingress {port}")]),
-            row.Clients,
-        }));
+            output.WriteLine(Printable.Of($"{row.State}: {row.Name}: {row.Cause}: {row.Advice}"));
+        }
+    }
+
+    private static string[] CellsOf(ServiceRow row) =>
+    [
+        row.Name,
+        Cell(row.Networks),
+        Cell(row.Hosts),
+        $"{row.Ready}/{row.Containers}",
+        Cell([.. row.Ports, .. row.IngressPorts.Select(port => $"ingress {port}")]),
+        row.Clients,
+    ];
 
     private static void Print(TextWriter output, ServiceInspection[] found)
     {

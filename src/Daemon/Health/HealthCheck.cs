@@ -8,6 +8,7 @@ using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Daemon.Health;
 
@@ -18,6 +19,9 @@ namespace MeshNet.Daemon.Health;
 internal sealed class HealthCheck(DaemonContext context)
 {
     private readonly ProblemReporter _polled = new(context.System);
+
+    /// <summary>A cache, since most polls find the same view. A race between threads only repeats the work.</summary>
+    private FailingServices? _failing;
 
     /// <param name="answers">Null while this host is in no mesh.</param>
     /// <param name="isRestarting">It has no answers only because of a rejoin.</param>
@@ -44,7 +48,9 @@ internal sealed class HealthCheck(DaemonContext context)
             : DaemonProblems.Stuck.Raise("", (parts: Printable.List(answers.Missing), seconds: context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture))),
         .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
         .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
-        .. answers is { View: { } known, Members: { } hosts } ? MeshProblems.OfRejoined(known, hosts) : [],
+        .. answers is { View: { } known, Members: { } hosts }
+            ? MeshProblems.OfRejoined(known, hosts).Concat(OfServices(known, hosts))
+            : [],
         .. answers.View is { } view ? OfView(view) : [],
         .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
         .. answers.Key?.Exposures ?? [],
@@ -66,6 +72,18 @@ internal sealed class HealthCheck(DaemonContext context)
         epoch.Voters.Any(voter => members.Members.GetValueOrDefault(voter) is { Status: not MemberStatus.Left }) ? null : EpochProblems.NoVoters.Raise(""),
     ];
 
+    private IEnumerable<Problem> OfServices(MeshView view, MembershipView members)
+    {
+        FailingServices? failing = _failing;
+        if (failing?.Revision != (view.Self, view.Revision))
+        {
+            failing = new((view.Self, view.Revision), [.. ServiceHealth.WithFailures(view)]);
+            _failing = failing;
+        }
+
+        return ServiceProblems.Of(failing!.Services, view, members);
+    }
+
     private IEnumerable<Problem> OfView(MeshView view) =>
     [
         .. view.Conflicts,
@@ -75,4 +93,6 @@ internal sealed class HealthCheck(DaemonContext context)
            where context.Settings.Mesh.EncryptsAll && !network.IsEncrypted && !network.Closing
            select EncryptionProblems.NetworkUnencrypted.Raise(network.Record.Name, network.Record.Name),
     ];
+
+    private sealed record FailingServices((NodeId, ulong) Revision, ImmutableArray<ServiceHealth> Services);
 }

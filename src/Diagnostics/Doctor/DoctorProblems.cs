@@ -84,16 +84,19 @@ public static class DoctorProblems
         "network {network} ({subnet}) overlaps {other} ({otherSubnet}), which its containers cannot reach",
         Remedy.Steps("{command}, then create it with another --subnet"));
 
-    public static readonly ProblemType<string> FirewallUntested = new(
-        "firewall-untested", Severity.Warning, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables"));
-
     public static readonly ProblemType<(string cause, Ports ports, string command)> PortsUntested = new(
         "ports-untested",
         Severity.Notice,
         "{cause}, and no other host has tested whether {ports} are open", Remedy.Fix("{command}"))
     {
         Help = "No other host or client could test a port or the advertised address. Repeat the test when one is "
-            + "connected.",
+            + "connected. It is a warning if this host lacks the programs to test its own firewall.",
+    };
+
+    public static readonly ProblemType<string> FirewallUntested = new(
+        PortsUntested, "the firewall cannot be tested: {error}", Remedy.Steps("install iptables and libnftables"))
+    {
+        Severity = Severity.Warning,
     };
 
     public static readonly ProblemType<(string cause, int port, string command)> ClientPortUntested = new(
@@ -211,7 +214,7 @@ public static class DoctorProblems
     public static ImmutableArray<ProblemType> All { get; } =
     [
         KernelFeature, TableRefused, UnitDisabled, ClockUnsynchronized, Networkd,
-        StaleObjects, FirewallUntested, PortsUntested, NeedsRelay, PingsBlocked, NarrowPath,
+        StaleObjects, PortsUntested, NeedsRelay, PingsBlocked, NarrowPath,
         DaemonUnavailable, ExternalWrong,
     ];
 }

@@ -1,5 +1,3 @@
-using MeshNet.Actors.Alerts;
-using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Diagnostics;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
@@ -13,8 +11,7 @@ namespace MeshNet.Features.Alerts;
 public static class AlertsFeature
 {
     public static readonly Feature Posts = new(
-        _ => FeatureActor.Of("crashes", (_, parts) => new CrashesActor(parts.Mesh)),
-        new ProblemFeature("Webhook", [AlertProblems.WebhookFailing]))
+        Open: null, new ProblemFeature("Webhook", [AlertProblems.WebhookFailing]))
     {
         Service = mesh => new WebhookTest(mesh),
         Routes = control => new WebhookRoutes(control.Service<IWebhookTest>()),

@@ -117,7 +117,7 @@ public sealed class WebhookSender : IAsyncDisposable
 
         EpochReport epoch = await _control.AskAsync<EpochReport>(GetEpoch.Instance, _stop.Token);
         AlertEnds ends = new(view, members, answered, epoch.Removals.Select(removal => removal.Name).ToHashSet());
-        AlertMessage? message = _log.Poll([.. alerts, .. FailedServices.In(view, members)], ends, Now);
+        AlertMessage? message = _log.Poll(ServiceAlerts.AddTo(alerts, view, members), ends, Now);
         if (message is null || !_schedule.IsDue(Now, message.IsNew))
         {
             return;

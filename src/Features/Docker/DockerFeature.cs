@@ -33,7 +33,7 @@ public static class DockerFeature
         new ProblemFeature(
             "Containers",
             [
-                ContainerProblems.Crashing, ContainerProblems.NotInspected,
+                ContainerProblems.NotInspected,
                 ContainerProblems.NotUpdated, ContainerProblems.LabelsOmitted, ContainerProblems.SecretReplicated,
             ]))
     {

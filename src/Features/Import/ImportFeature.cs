@@ -9,7 +9,6 @@ public static class ImportFeature
             "Import",
             [
                 ImportProblems.Unfinished, ImportProblems.Undone, ImportProblems.Failed, ImportProblems.Unreadable,
-                ImportProblems.DatabaseRepaired,
             ]))
     {
         Service = mesh => new Imports(mesh.Settings),

@@ -32,19 +32,16 @@ public static class ImportProblems
     public static readonly ProblemType<(string network, string reason)> Failed = new(
         "import-failed", Severity.Notice, "the import of network {network} has failed: {reason}", Remedy.None)
     {
-        Help = "This is what `meshnet import --from bridge` has printed, in case its terminal was lost.",
+        Help = "This is what `meshnet import --from bridge` has printed, in case its terminal was lost. "
+            + "If the daemon has repaired a half-removed bridge in Docker's database, the notice names the copy that "
+            + "it saved first, and returns at each start until you delete that copy.",
     };
 
     public static readonly ProblemType<(string id, string copy)> DatabaseRepaired = new(
-        "docker-database-repaired",
-        Severity.Notice,
+        Failed,
         "an interrupted import left the bridge {id} half removed, so the daemon changed its IPAM driver to 'null' in "
             + "Docker's network/files/local-kv.db. That file was saved first, as {copy}",
-        Remedy.Steps("delete the copy once Docker runs"))
-    {
-        Help = "Docker before 24 does not start with a half-removed bridge. After the change it finishes the removal "
-            + "by itself. The notice returns at each start of the daemon, until the copy is deleted.",
-    };
+        Remedy.Steps("delete the copy once Docker runs"));
 
     public static readonly ProblemType<string> Unreadable = new(
         "import-record-unreadable",

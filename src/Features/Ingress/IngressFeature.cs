@@ -17,7 +17,7 @@ public static class IngressFeature
                 IngressProblems.PortUnavailable, IngressProblems.ContainerUnreachable, IngressProblems.PortConflict, IngressProblems.ConnectionLimit,
                 IngressProblems.Ipv6Proxied, IngressProblems.RepliesUnguarded,
                 IngressProblems.NotServed,
-                IngressProblems.EdgesDiffer, IngressProblems.Crashing,
+                IngressProblems.EdgesDiffer,
                 IngressProblems.NotPublic, IngressTrace.PortFails,
             ]))
     {

@@ -24,13 +24,16 @@ internal sealed class ServiceControl(IMeshAccess mesh) : IServiceControl
     public async Task<ServiceRow[]> ListAsync(CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation);
-        return [.. MeshService.All(view).Select(service => ServiceRows.Of(service, view))];
+        IEnumerable<ServiceHealth> services = ServiceHealth.All(view).Where(one => one.Service is not null);
+        return [.. services.Select(one => ServiceRows.Of(one, view))];
     }
 
     public async Task<ServiceInspection[]> InspectAsync(string name, CancellationToken cancellation)
     {
         MeshView view = await ViewAsync(cancellation);
-        return [.. FindAll(view, name).Select(service => ServiceRows.Inspect(service, view))];
+        HashSet<string?> titles = [.. FindAll(view, name).Select(service => service.Title)];
+        IEnumerable<ServiceHealth> found = ServiceHealth.All(view).Where(one => titles.Contains(one.Service?.Title));
+        return [.. found.Select(one => ServiceRows.Inspect(one, view))];
     }
 
     public async Task<string> UseAsync(ServiceChoiceRequest request, CancellationToken cancellation)

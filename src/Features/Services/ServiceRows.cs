@@ -6,17 +6,19 @@ namespace MeshNet.Features.Services;
 /// <summary>Builds the rows of <c>meshnet service</c> from a view.</summary>
 public static class ServiceRows
 {
-    public static ServiceRow Of(MeshService service, MeshView view)
+    /// <param name="health">That of a service.</param>
+    public static ServiceRow Of(ServiceHealth health, MeshView view)
     {
+        MeshService service = health.Service!;
         EndpointView[] running = [.. service.Running];
         NodeId[] hosts = [.. service.Hosts];
         ServiceChoice? choice = view.Choices.GetValueOrDefault(service.Title);
         return new(
             service.Title,
             service.Project,
-            Sorted(service.Parts.Select(part => part.Network.Record.Name)),
+            health.Networks,
             Sorted(hosts.Select(host => ServiceReasons.NameOf(view, host))),
-            running.Count(NamedEndpoints.IsReady),
+            health.Ready,
             hosts.Sum(service.CountOn),
             Sorted(running.SelectMany(one => one.Record.Ports).Select(ports => $"{ports}")),
             Sorted(running.SelectMany(one => one.Record.Ingress).Select(port => port.Place)),
@@ -24,18 +26,20 @@ public static class ServiceRows
         {
             ChosenHost = choice?.Use == ServiceUse.Host ? ServiceReasons.NameOf(view, choice.Host) : null,
             ChosenAll = choice?.Use == ServiceUse.All,
+            State = health.State.ToString().ToLowerInvariant(),
+            Cause = health.Cause,
+            Advice = health.Advice,
         };
     }
 
-    public static ServiceInspection Inspect(MeshService service, MeshView view) => new(
-        Of(service, view),
-        ContainersOf(service.Running, view),
-        [.. service.Parts.SelectMany(part => AnswersOn(part.Network, service, view))]);
+    public static ServiceInspection Inspect(ServiceHealth health, MeshView view) => new(
+        Of(health, view),
+        ContainersOf(health.Service!.Running, view),
+        [.. health.Service.Parts.SelectMany(part => AnswersOn(part.Network, health.Service, view))]);
 
     private static string ClientsOf(MeshService service, MeshView view, ServiceChoice? choice)
     {
-        ServiceAnswer? kept = service.Parts.Select(part => ServiceRule.Among(part.Network, default, part.Endpoints))
-            .FirstOrDefault(answer => answer.Host is not null);
+        ServiceAnswer? kept = service.Kept;
         string host = (kept?.Host ?? choice?.Host) is { } id ? ServiceReasons.NameOf(view, id) : "";
         host += kept is { IsWaiting: true } ? " (down)" : "";
         return (choice?.Use, kept?.Copy) switch

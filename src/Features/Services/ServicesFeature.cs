@@ -13,12 +13,17 @@ public static class ServicesFeature
 {
     public static readonly Feature Choices = new(
         _ => FeatureActor.Of("services", (_, parts) => new ServicesActor(parts.Mesh)),
-        new ProblemFeature("Services", [ServiceProblems.DataSplit, ServiceProblems.Ambiguous]))
+        new ProblemFeature(
+            "Services",
+            [ServiceProblems.Failed, ServiceProblems.Crashing, ServiceProblems.DataSplit, ServiceProblems.Ambiguous]))
     {
         Service = mesh => new ServiceControl(mesh),
         Routes = control => new ServiceRoutes(control.Service<IServiceControl>()),
         Commands = (root, context) => root.Add(ServiceCommands.Create(context)),
     };
+
+    public static readonly Feature Crashes =
+        new(_ => FeatureActor.Of("crashes", (_, parts) => new CrashesActor(parts.Mesh)));
 
     private sealed class ServiceRoutes(IServiceControl services) : IFeatureRoutes
     {

@@ -35,6 +35,7 @@ public static class FeatureList
         DockerFeature.Containers,
         DnsFeature.Names,
         ServicesFeature.Choices,
+        ServicesFeature.Crashes,
         HostSubnetsFeature.Routes,
         HostSubnetsFeature.Reserved,
         EdgesFeature.Tunnels,

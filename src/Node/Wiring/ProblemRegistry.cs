@@ -16,6 +16,7 @@ using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Node.Wiring;
 
@@ -92,6 +93,8 @@ public static class ProblemRegistry
         new(ImportProblems.Unfinished, BesideBridge) { IsPerSubject = true },
         new(ImportProblems.Undone, BesideBridge) { IsPerSubject = true },
         new(DockerProblems.NetworkNameTaken, [ConflictProblems.HostSubnet]) { IsPerSubject = true },
+        new(ServiceProblems.Crashing, [ServiceProblems.Failed]) { IsPerSubject = true },
+        new(ServiceProblems.ChosenIsDown, [ServiceProblems.Failed]) { IsPerSubject = true },
         new(LabelProblems.AttachFailed, [DnsProblems.Missing]) { IsPerSubject = true },
         new(RuntimeProblems.Unsupported, [DnsProblems.Missing, DnsProblems.VirtualIpsFailed]) { IsPerSubject = true },
     ];

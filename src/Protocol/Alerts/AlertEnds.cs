@@ -23,17 +23,18 @@ public sealed class AlertEnds(
 {
     private readonly HashSet<string> _hosts = [.. view.Nodes.Values.Select(host => host.Name)];
 
-    private ILookup<string, bool> Services => field ??= FindServices();
+    private ILookup<string, ServiceHealth> Services =>
+        field ??= ServiceHealth.All(view).ToLookup(ServiceAlerts.TitleOf, StringComparer.OrdinalIgnoreCase);
 
     /// <param name="reporters">The hosts that have reported it; none if that is unknown.</param>
     public AlertEnd Judge(string title, IReadOnlyCollection<string> reporters)
     {
         string[] words = title.Split(' ', 2);
         (string code, string subject) = (words[0], words[^1]);
-        if (code == "service")
+        if (code == ServiceProblems.Failed.Code)
         {
-            return Services[title].Any(works => works) ? AlertEnd.Repaired
-                : Services.Contains(title) ? AlertEnd.Unseen
+            return Services[title].Any(one => one.Works) ? AlertEnd.Repaired
+                : Services[title].Any(one => !one.Containers.IsEmpty) ? AlertEnd.Unseen
                 : AlertEnd.Gone;
         }
 
@@ -60,16 +61,4 @@ public sealed class AlertEnds(
 
     /// <summary>Whether this host is a member that has not answered, so that it may still have its problems.</summary>
     public bool IsSilent(string host) => _hosts.Contains(host) && !answered.Contains(host);
-
-    /// <summary>By the title that its failure would have: whether each container of a service works.</summary>
-    private ILookup<string, bool> FindServices()
-    {
-        IEnumerable<(string Title, bool Works)> containers =
-            from network in view.Networks.Values
-            from one in network.Endpoints.Values
-            from name in NameIndex.NamesOf(one).Append(NameHolder.ServiceOf(one.Record.Labels))
-            let title = $"service {name} in network {network.Record.Name} has no healthy container"
-            select (AlertLog.TitleOf(title), !one.IsOnDeadHost && one.Record.Health.Rank() == Readiness.Ready);
-        return containers.ToLookup(one => one.Title, one => one.Works, StringComparer.OrdinalIgnoreCase);
-    }
 }

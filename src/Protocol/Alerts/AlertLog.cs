@@ -45,9 +45,11 @@ public sealed class AlertLog
             return;
         }
 
-        _posted = posted;
+        // 0.7.0 had other titles for services. One that is still down is posted again.
+        IEnumerable<string> open = posted.Open.Where(title => !title.StartsWith("service ", StringComparison.Ordinal));
+        _posted = posted with { Open = [.. open] };
         _entries.Clear();
-        foreach ((int index, string title) in posted.Open.Index())
+        foreach ((int index, string title) in posted.Open.Index().Where(one => _posted.Open.Contains(one.Item)))
         {
             _entries[title] = new(now) { ToldAt = now, Reporters = [.. posted.Reporters.ElementAtOrDefault(index)] };
         }

@@ -15,8 +15,6 @@ public sealed record WebhookHosts(string Fingerprint)
 
     private const string Failing = " failing";
 
-    public static bool AreAny(MeshView view) => view.Nodes.Keys.Any(host => view.AttributeOf(host, Attribute) != "");
-
     public string Describe(bool isFailing) => isFailing ? Fingerprint + Failing : Fingerprint;
 
     public IEnumerable<NodeId> In(MeshView view) => view.Nodes.Keys.Where(host => host == view.Self

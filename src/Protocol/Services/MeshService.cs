@@ -19,6 +19,10 @@ public sealed record MeshService(string Title, ImmutableArray<ServicePart> Parts
     public IEnumerable<NodeId> Hosts => Running.Select(one => one.Owner)
         .Union(Parts.SelectMany(part => part.Listed).Where(one => !one.Service.IsRemoved).Select(one => one.Host));
 
+    /// <summary>The answer for a client without a copy, if it stays with one host; else null.</summary>
+    public ServiceAnswer? Kept => Parts.Select(part => ServiceRule.Among(part.Network, default, part.Endpoints))
+        .FirstOrDefault(answer => answer.Host is not null);
+
     /// <summary>All services of the mesh, by title.</summary>
     public static ImmutableArray<MeshService> All(MeshView view)
     {
@@ -52,6 +56,18 @@ public sealed record MeshService(string Title, ImmutableArray<ServicePart> Parts
         .Append(Running.Count(one => one.Owner == host))
         .Max();
 
+    /// <summary>Whether an endpoint can belong to a service, unlike a host's, a client's or a job's.</summary>
+    public static bool IsServer(EndpointRecord record) => record.Kind is EndpointKind.Container or EndpointKind.Replica;
+
+    /// <summary>The titles of a container's services on one network.</summary>
+    /// <param name="isListed">Whether a host lists an alias as a service.</param>
+    public static IEnumerable<string> TitlesOf(EndpointRecord record, Func<string, bool> isListed)
+    {
+        string composed = NameHolder.ServiceOf(record.Labels);
+        IEnumerable<string> own = composed.Length > 0 ? [composed] : record.Aliases.Where(isListed);
+        return own.Union(NameHolder.JoinsOf(record.Labels), NameComparer.Instance);
+    }
+
     private static IEnumerable<(string Title, ServicePart Part)> PartsOf(NetworkView network)
     {
         ILookup<string, (NodeId, ListedService)> listed = (
@@ -62,19 +78,11 @@ public sealed record MeshService(string Title, ImmutableArray<ServicePart> Parts
             select (title, Listing: (use.Key, service)))
             .ToLookup(one => one.title, one => one.Listing, NameComparer.Instance);
         ILookup<string, EndpointView> running = network.Endpoints.Values
-            .Where(one => one.Record.Kind is EndpointKind.Container or EndpointKind.Replica)
-            .SelectMany(TitlesOf, (endpoint, title) => (endpoint, title))
+            .Where(one => IsServer(one.Record))
+            .SelectMany(one => TitlesOf(one.Record, listed.Contains), (endpoint, title) => (endpoint, title))
             .ToLookup(one => one.title, one => one.endpoint, NameComparer.Instance);
         return from title in listed.Select(one => one.Key).Union(running.Select(one => one.Key), NameComparer.Instance)
                select (title, new ServicePart(network, [.. running[title]], [.. listed[title]]));
-
-        IEnumerable<string> TitlesOf(EndpointView endpoint)
-        {
-            EndpointRecord record = endpoint.Record;
-            string composed = NameHolder.ServiceOf(record.Labels);
-            IEnumerable<string> own = composed.Length > 0 ? [composed] : record.Aliases.Where(listed.Contains);
-            return own.Union(NameHolder.JoinsOf(record.Labels), NameComparer.Instance);
-        }
     }
 }
 

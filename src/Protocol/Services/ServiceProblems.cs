@@ -1,8 +1,11 @@
 namespace MeshNet.Protocol.Services;
 
-/// <summary>The cases in which MeshNet cannot know who should answer a name. Each names the deciding command.</summary>
+/// <summary>Services that have failed, and the cases in which MeshNet cannot know who should answer a name.</summary>
 public static class ServiceProblems
 {
+    /// <summary>A container that Docker restarts once counts as healthy again before this.</summary>
+    private static readonly TimeSpan s_restartTime = TimeSpan.FromSeconds(15);
+
     public static readonly ProblemType<(string service, string hosts, string likely)> DataSplit = new(
         "compose-data-split",
         Severity.Warning,
@@ -53,4 +56,74 @@ public static class ServiceProblems
         MessageHasAdvice = true,
         Delay = TimeSpan.FromSeconds(10),
     };
+
+    public static readonly ProblemType<(string service, string networks, string cause, string container)> Failed = new(
+        "service-failed",
+        Severity.Critical,
+        "service {service} in network {networks} has no healthy container: {cause}",
+        Remedy.Inspect("docker logs {container}"))
+    {
+        Delay = s_restartTime,
+        Help = "Its containers are unhealthy, are on an unreachable host, or have exited with an error. Correct what "
+            + "their logs name, on their hosts. A container that you stop, pause or remove is no failure, nor is an "
+            + "exit with code 0. A service that has lost only some containers gives a notice. A container of no "
+            + "service is reported by its own host: as a warning if it is unhealthy, and as a notice if it has exited.",
+    };
+
+    public static readonly ProblemType<(string service, string networks, string cause, string advice)> Lost =
+        new(Failed, Failed.Message, Remedy.Steps("{advice}")) { Delay = s_restartTime };
+
+    public static readonly ProblemType<(string service, int ready, string cause, string advice)> Degraded = new(
+        Failed, "service {service} has lost containers, and has {ready} ready: {cause}", Remedy.Steps("{advice}"))
+    {
+        Severity = Severity.Notice,
+        Delay = s_restartTime,
+    };
+
+    public static readonly ProblemType<(string cause, string advice)> SingleFailed =
+        new(Failed, "container {cause}", Remedy.Steps("{advice}"))
+        {
+            Severity = Severity.Warning,
+            Delay = s_restartTime,
+        };
+
+    public static readonly ProblemType<(string container, string code)> Crashing = new(
+        "container-crashing",
+        Severity.Warning,
+        "container {container} keeps crashing, and has last exited with code {code}",
+        Remedy.Inspect("docker logs {container}"))
+    {
+        Help = "Correct what the container's log names, or stop the container. One counts as crashing if Docker "
+            + "restarts it, and it fails again within 10 s. With an ingress port it is critical, and any exit counts.",
+    };
+
+    /// <summary>What this host's status says of the services and containers that have failed.</summary>
+    public static IEnumerable<Problem> Of(IEnumerable<ServiceHealth> failing, MeshView view, MembershipView members) =>
+        from health in failing
+        where !IsRestored(health, view, members)
+        let isSingle = health.Service is null
+        where !isSingle || health.Failures.Any(one => one.Host == view.Self)
+
+        // Most single containers that exit with an error are commands that somebody has tried.
+        select isSingle && health.Failures.All(one => one.Crash is not null) ? Of(health).AsNotice() : Of(health);
+
+    /// <param name="health">It has a failed container.</param>
+    public static Problem Of(ServiceHealth health)
+    {
+        (string name, string networks) = (health.Name, Printable.List(health.Networks));
+        ContainerHealth first = health.Failures.First();
+        return health switch
+        {
+            { Service: null } => SingleFailed.Raise(health.Subject, (health.Cause, health.Advice)),
+            { State: ServiceState.Degraded } => Degraded.Raise(name, (name, health.Ready, health.Cause, health.Advice)),
+            _ when first.State == ContainerState.HostDead =>
+                Lost.Raise(name, (name, networks, health.Cause, health.Advice)),
+            _ => Failed.Raise(name, (name, networks, health.Cause, first.Name)),
+        };
+    }
+
+    /// <summary>Its failed containers are those of a restored or copied host, which has a problem of its own.</summary>
+    public static bool IsRestored(ServiceHealth health, MeshView view, MembershipView members) =>
+        health.Failures.All(one => view.RejoinedFrom(one.Host) is not null
+            || members.Members.GetValueOrDefault(one.Host) is { IsQuarantined: true, Status: not MemberStatus.Dead });
 }

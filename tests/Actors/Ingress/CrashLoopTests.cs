@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Tests.Ingress;
 
@@ -66,10 +67,10 @@ public sealed class CrashLoopTests : EngineTestKit
         Crash(times: 5, code);
         Assert.Equal(
             isProblem ? ["container shop keeps crashing, and has last exited with code 3"] : [],
-            Reported().Where(problem => problem.Type == ContainerProblems.Crashing).Select(problem => problem.Message));
+            Reported().Where(problem => problem.Type == ServiceProblems.Crashing).Select(problem => problem.Message));
 
         Advance(TimeSpan.FromSeconds(12));
-        Assert.DoesNotContain(Reported(), problem => problem.Type == ContainerProblems.Crashing);
+        Assert.DoesNotContain(Reported(), problem => problem.Type == ServiceProblems.Crashing);
     }
 
     private void Crash(int times, int code = 1)

@@ -70,6 +70,37 @@ public sealed class HealthTests(DockerLab lab) : LabTest(lab)
         await Shows(Node1);
     }
 
+    [Fact]
+    public async Task A_lost_replica_is_a_notice_a_lost_service_a_problem_and_a_stop_neither()
+    {
+        const string Server = "until [ -e /crash ]; do sleep 0.2; done; rm /crash; exit 3";
+        await CreateNetworkEverywhere("yard");
+        foreach ((LabHost host, string name, string service) in
+            new[] { (Node1, "web1", "web"), (Node2, "web2", "web"), (Node1, "db1", "db"), (Node1, "mail1", "mail") })
+        {
+            string[] options = ["--name", name, "--network", "yard", "--label", $"meshnet.service={service}"];
+            _ = (await host.Docker(["run", "--detach", .. options, "lab", "sh", "-c", Server])).Output;
+        }
+
+        await Eventually.Prints("all are listed", () => Node3.MeshNet("service", "ls"), text => text.Contains("2/2"));
+        _ = (await Node1.Docker("kill", "mail1")).Output;
+        await Task.WhenAll(Node1.In("web1", "touch", "/crash"), Node1.In("db1", "touch", "/crash"));
+
+        await Shows(Node3, "service-failed");
+        await Eventually.Becomes("it notes the replica", Node3.Status, text => text.Contains("has lost"));
+        string status = await Node3.Status();
+        Assert.Contains($"service db in network yard has no healthy container: db1 on {Node1.Name} has exited", status);
+        Assert.Contains("service web has lost containers, and has 1 ready", status);
+        Assert.DoesNotContain("mail", status);
+        Assert.Contains("failed: db: db1", (await Node3.MeshNet("service", "ls")).Output);
+
+        _ = (await Node2.Docker("kill", "web2")).Output;
+        _ = (await Node1.Docker("start", "db1")).Output;
+        await Shows(Node3);
+        string services = (await Node3.MeshNet("service", "ls")).Output;
+        Assert.DoesNotContain("failed", services);
+    }
+
     private static async Task Shows(LabHost host, params string[] codes) => await Eventually.Becomes(
         $"{host.Name} shows {string.Join(' ', codes)}",
         async () =>

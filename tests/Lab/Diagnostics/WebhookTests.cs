@@ -51,7 +51,7 @@ public sealed class WebhookTests : IAsyncLifetime
             .Output;
         await Eventually.Prints("it takes signals", () => first.In("photos", "ls", "/ready"), _ => true);
         _ = (await first.Docker("kill", "--signal", "HUP", "photos")).Output;
-        LabHost sender = await Posted("service photos in network yard has no healthy container");
+        LabHost sender = await Posted($"container photos on {first.Name} has exited with code 3");
 
         await Daemon("stop", sender);
         await Posted($"{sender.Name} ({sender.Address}:7947) is unreachable");

@@ -39,7 +39,7 @@ internal sealed record BridgeImport(Network Bridge, Interruption Interruption, i
             {
                 Notices = Interruption == Interruption.KilledCommand
                     ? []
-                    : [(Host, "import-failed"), (Host, "docker-database-repaired")],
+                    : [(Host, "import-failed")],
             },
             new("Import", world, [new(Host, $"{Command} --apply"), .. flows]),
             new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge, .. flows]),

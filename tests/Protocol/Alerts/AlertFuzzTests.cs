@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Protocol.Alerts;
+using MeshNet.Protocol.Services;
 using MeshNet.Testing;
 
 namespace MeshNet.Protocol.Tests.Alerts;

@@ -50,7 +50,7 @@ public sealed class WebhookTests
         AttachContainer db = new("demo", id, "db", "d", [], null);
         cluster.Ask<EndpointBound>(0, db with { Health = EndpointHealth.Unhealthy });
         MembershipView members = AlertMesh.Members(["a"]);
-        string title = Assert.Single(FailedServices.In(cluster.Machine(0).View, members)).Title;
+        string title = Assert.Single(ServiceAlerts.AddTo([], cluster.Machine(0).View, members)).Title;
         Assert.Equal(AlertEnd.Unseen, Judge());
 
         cluster.Ask<Acknowledged>(0, new DeleteEndpoint(id));

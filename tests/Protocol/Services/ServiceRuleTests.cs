@@ -122,7 +122,7 @@ public sealed class ServiceRuleTests
         Assert.Empty(AlertsOf(standby with { Choices = new() { ["shop/db"] = 2 } }));
 
         static IEnumerable<Alert> AlertsOf(DrawnMesh mesh) =>
-            FailedServices.In(mesh.ViewOn(3), new(new(3), ImmutableSortedDictionary<NodeId, Member>.Empty));
+            ServiceAlerts.AddTo([], mesh.ViewOn(3), new(new(3), ImmutableSortedDictionary<NodeId, Member>.Empty));
     }
 
     [Fact]

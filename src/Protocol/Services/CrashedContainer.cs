@@ -1,0 +1,37 @@
+namespace MeshNet.Protocol.Services;
+
+/// <summary>
+/// A container that has exited with an error, without a stop signal from Docker, and has not run steadily since. It has
+/// no endpoint, so its host lists it in an attribute, once for each of its networks.
+/// </summary>
+/// <param name="Services">The titles of its services on that network.</param>
+public sealed record CrashedContainer(string Id, string Name, int ExitCode, string Network, ValueArray<string> Services)
+{
+    public const string Attribute = "crashed";
+
+    /// <limit of="Management" beyond="the oldest count as stopped">Crashed containers of a host</limit>
+    public const int PerHostMax = 32;
+
+    private const string Outlived = "outlived";
+
+    /// <summary>Its service has worked since, so stopping the other containers later is no failure.</summary>
+    public bool IsOutlived { get; init; }
+
+    public static IEnumerable<CrashedContainer> On(MeshView view, NodeId host) =>
+        view.AttributeOf(host, Attribute).Split('\n').Select(Parse).OfType<CrashedContainer>();
+
+    public static CrashedContainer? Parse(string line) =>
+        line.Split('\t') is [var id, var name, var code, var network, var services, .. var marks]
+        && int.TryParse(code, CultureInfo.InvariantCulture, out int exitCode)
+            ? new(id, name, exitCode, network, [.. services.Split(',', StringSplitOptions.RemoveEmptyEntries)])
+            {
+                IsOutlived = marks.Contains(Outlived),
+            }
+            : null;
+
+    public override string ToString()
+    {
+        string[] fields = [Id, Name, $"{ExitCode}", Network, string.Join(',', Services), IsOutlived ? Outlived : ""];
+        return string.Join('\t', fields.Select(Printable.Of));
+    }
+}
