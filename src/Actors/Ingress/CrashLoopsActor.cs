@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Health;
 using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Ingress;
