@@ -35,6 +35,7 @@ namespace MeshNet.Contracts;
 [JsonSerializable(typeof(MeshIngressRow[]))]
 [JsonSerializable(typeof(ServiceRow[]))]
 [JsonSerializable(typeof(ServiceInspection[]))]
+[JsonSerializable(typeof(TrafficReport))]
 [JsonSerializable(typeof(BridgeRow[]))]
 [JsonSerializable(typeof(MeshUsage))]
 [JsonSerializable(typeof(ConversionPlan[]))]

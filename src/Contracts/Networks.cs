@@ -64,9 +64,24 @@ public sealed record EndpointRow(string Id, string Network, string Name, string 
     /// <summary>The ports of its label <c>meshnet.ingress</c>.</summary>
     public ImmutableArray<string> IngressPorts { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Where its published and ingress ports lead.</summary>
+    public ImmutableArray<MappingRow> Mappings { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Its Compose project; empty if it has none.</summary>
+    public string Project { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The virtual IPs of its names on this network.</summary>
+    public ImmutableArray<string> VirtualIps { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Its services on this network, in lower case: from <c>meshnet.service</c>, Compose, <c>--network-alias</c> or <c>names=shared</c>.</summary>
     public ImmutableArray<string> Services { get; init => field = value.IsDefault ? [] : value; } = [];
 }
+
+/// <summary>Ports of a host that lead to a container.</summary>
+/// <param name="Address">The address of the container's host, such as "0.0.0.0"; empty for an ingress port.</param>
+/// <param name="HostPorts">Such as "8080" or "8000-8100".</param>
+/// <param name="ContainerPorts">Such as "80/tcp".</param>
+public sealed record MappingRow(string Address, string HostPorts, string ContainerPorts);
 
 /// <summary>One line of <c>meshnet address-space</c>.</summary>
 public sealed record BlockRow(

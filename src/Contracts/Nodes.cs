@@ -148,4 +148,10 @@ public sealed record PathRow(
 {
     /// <summary>"WireGuard", or "clear" if only encrypted networks are private on this path. Empty if it is not known.</summary>
     public string Encryption { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The kinds of network whose packets from the other host are dropped: "encrypted" or "direct".</summary>
+    public ImmutableArray<string> BlockedIn { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The same for this host's packets.</summary>
+    public ImmutableArray<string> BlockedOut { get; init => field = value.IsDefault ? [] : value; } = [];
 }

@@ -37,7 +37,42 @@ public sealed class DetailTests(Browser browser) : IClassFixture<Browser>
         await page.GetByLabel("Find").FillAsync("8080");
 
         await Expect(page.Locator("#container-list td[data-heading='Ports']"))
-            .ToHaveTextAsync(["8080/tcp (published)", "8080/udp (ingress)", "8000-8100/tcp"]);
+            .ToHaveTextAsync(["8080/tcp (published)", "ingress 8080 → 80/udp", "8000-8100/tcp"]);
+        await page.Context.CloseAsync();
+    }
+
+    [BrowserFact]
+    public async Task Each_mapping_has_its_address_and_a_search_finds_what_a_person_means()
+    {
+        const string Mappings = "0.0.0.0 3000/tcp 80,0.0.0.0 18443/tcp 443,127.0.0.1 15432/tcp 5432";
+        await using MadeUpMesh mesh = await MadeUpMesh.StartAsync(hosts: 3, containers: 24, isHealthy: true);
+        string virtualIp = mesh.AddVirtualIp("grafana");
+        mesh.Change("cron-7", one => one with { ContainerId = $"abc80def{new string('0', 56)}" });
+        mesh.Change("redis-3", one => one with { Ports = [new("tcp", 8080, 8080), new("tcp", 3000, 3000)] });
+        mesh.Change("web-1", one => one with
+        {
+            Aliases = ["grafana"],
+            Ports = [new("tcp", 443, 443), new("tcp", 5432, 5432), new("udp", 53, 53)],
+            Labels = default(ContainerLabels).With(ContainerLabels.Mappings, Mappings)
+                .With(ContainerLabels.Published, "3000/tcp,15432/tcp,18443/tcp")
+                .With(ContainerLabels.ComposeProject, "store").With(ContainerLabels.ComposeService, "grafana"),
+        });
+        IPage page = await browser.OpenAsync(mesh);
+        ILocator found = page.Locator("#container-list th");
+
+        string[] words = ["80", "3000:80", "127.0.0.1:15432", "53/udp", "grafana.store", "grafana.demo", virtualIp];
+        foreach (string word in words)
+        {
+            await page.GetByLabel("Find").FillAsync(word);
+            await Expect(found).ToHaveTextAsync(["web-1"]);
+        }
+
+        await Expect(page.Locator("#container-list td[data-heading='Ports']"))
+            .ToHaveTextAsync("0.0.0.0:3000 → 80/tcp 0.0.0.0:18443 → 443/tcp 127.0.0.1:15432 → 5432/tcp 53/udp");
+        await page.GetByLabel("Find").FillAsync("abc80def");
+        await Expect(found).ToHaveTextAsync(["cron-7"]);
+        await page.Locator("#service-list").GetByText("store/grafana").ClickAsync();
+        await Expect(found).ToHaveTextAsync(["web-1"]);
         await page.Context.CloseAsync();
     }
 

@@ -89,15 +89,96 @@ public sealed class FreshnessTests(Browser browser) : IClassFixture<Browser>, IA
     }
 
     [BrowserFact]
-    public async Task The_summary_names_a_service_without_a_healthy_container()
+    public async Task A_service_without_a_healthy_container_has_its_cause_and_a_remedy()
     {
-        _mesh.Change("web-1", one => one with { Aliases = ["web-1", "billing"], Health = EndpointHealth.Unhealthy });
+        ILocator state = _page.Locator("#service-list tr").Filter(new() { HasText = "billing" }).Locator("td").Last;
+        _mesh.Change("web-1", one => one with { Labels = one.Labels.With(ContainerLabels.Joins, "billing") });
+        _mesh.Change("web-1", one => one with { Health = EndpointHealth.Paused });
+        await Expect(state).ToHaveTextAsync(
+            "idle: web-1 on docker-node1 is paused What to do: on docker-node1, run 'docker unpause web-1'");
+        await Expect(Verdict).ToHaveTextAsync("No problems");
 
+        _mesh.Change("web-1", one => one with { Health = EndpointHealth.Unhealthy });
         await Expect(Verdict).ToHaveTextAsync("1 problem");
-        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("billing on network demo has 0 of 1");
+        await Expect(_page.Locator("#problem-list"))
+            .ToContainTextAsync("billing in network demo has no healthy container: web-1 on docker-node1 is unhealthy");
+        await Expect(_page.Locator("#problem-list code")).ToHaveTextAsync("docker logs web-1");
+        await Expect(state).ToContainTextAsync("failed: web-1 on docker-node1 is unhealthy");
 
-        _mesh.Change("web-1", one => one with { Aliases = ["web-1"] });
-        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("Container web-1 is unhealthy");
+        _mesh.Change("web-1", one => one with { Labels = default });
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("container web-1 on docker-node1 is unhealthy");
+    }
+
+    [BrowserFact]
+    public async Task A_path_that_drops_only_encrypted_networks_is_broken()
+    {
+        _mesh.IsWireGuardBlocked = true;
+
+        await Expect(Paths).ToHaveTextAsync("2 broken paths");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("Packets of encrypted networks from");
+
+        _mesh.IsWireGuardBlocked = false;
+        await Expect(Paths).ToHaveTextAsync("All 3 paths are open");
+    }
+
+    [BrowserFact]
+    public async Task A_silent_host_is_never_counted_below_no_problems()
+    {
+        await _page.EvaluateAsync("""
+            new MutationObserver(() => {
+              window.isContradicted ||= /No problems.*2 of 3 hosts/s.test(problems.textContent);
+            }).observe(problems, { subtree: true, childList: true })
+            """);
+
+        _mesh.Suspect(2);
+
+        await Expect(_page.Locator("#facts")).ToContainTextAsync("2 of 3 hosts reachable");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("No answer from docker-node3");
+        Assert.False(await _page.EvaluateAsync<bool>("window.isContradicted"));
+    }
+
+    [BrowserFact]
+    public async Task A_host_that_cannot_be_asked_is_not_called_unreachable()
+    {
+        _mesh.IsLastUnaskable = true;
+
+        await Expect(_page.Locator("#ingress-list")).ToContainTextAsync("because the host cannot be asked");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("docker-node3 cannot be queried");
+        await Expect(_page.Locator("main")).Not.ToContainTextAsync("unreachable");
+    }
+
+    [BrowserFact]
+    public async Task A_network_that_is_chosen_while_the_daemon_is_down_shows_no_other_ones_addresses()
+    {
+        List<string> errors = [];
+        _page.PageError += (_, error) => errors.Add(error);
+        await _page.Locator("#network-list").GetByText("backend").PressAsync("Enter");
+        await Expect(_page.Locator("#space-title")).ToContainTextAsync("backend");
+        await _page.Context.SetOfflineAsync(true);
+
+        await _page.Locator("#network-list").GetByText("demo").PressAsync("Enter");
+
+        await Expect(_page.Locator("#network-note")).ToContainTextAsync("unknown: the daemon is unreachable");
+        await Expect(_page.Locator("#network-details")).ToBeHiddenAsync();
+        Assert.Empty(errors);
+        await _page.Context.SetOfflineAsync(false);
+        await Expect(_page.Locator("#space-title")).ToContainTextAsync("demo");
+    }
+
+    [BrowserFact]
+    public async Task The_focus_stays_on_a_hosts_buttons_while_the_hosts_are_redrawn()
+    {
+        ILocator row = _page.Locator("#host-list").GetByText("docker-node3", new() { Exact = true });
+        await row.PressAsync("Enter");
+        _mesh.SetPath(isCut: true);
+        await Expect(Paths).ToHaveTextAsync("1 broken path");
+        await Expect(row).ToBeFocusedAsync();
+
+        ILocator details = _page.GetByRole(AriaRole.Button, new() { Name = "Show its containers" });
+        await details.FocusAsync();
+        _mesh.SetPath(isCut: false);
+        await Expect(Paths).ToHaveTextAsync("All 3 paths are open");
+        await Expect(details).ToBeFocusedAsync();
     }
 
     [BrowserFact]

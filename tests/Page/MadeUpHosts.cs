@@ -4,10 +4,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Event;
 using MeshNet.Actors.AdminCluster;
+using MeshNet.Actors.Paths;
 using MeshNet.Contracts;
 using MeshNet.Daemon.Control;
 using MeshNet.Daemon.Journal;
 using MeshNet.Protocol.Membership;
+using MeshNet.Protocol.Services;
 
 namespace MeshNet.Page.Tests;
 
@@ -60,6 +62,11 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
             return new(asked, null, $"{asked.Name} is unreachable");
         }
 
+        if (mesh.IsLastUnaskable && asked == mesh.Members[^1])
+        {
+            return new(asked, null, $"{asked.Name} cannot be queried: meshnet.admin.enabled is off there");
+        }
+
         string[] path = question.Path.Split('/', '?', '=')[2..];
         await Task.Delay(path is ["paths"] ? s_trialOfWays : TimeSpan.Zero, cancellation);
         return new(asked, new(200, Answer(asked, path)), null);
@@ -72,6 +79,9 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         string disk = "the disk under /var/lib/meshnet is full: nothing was written for container 'docker run evil'. Free some space";
         ProblemDetail[] problems = mesh.IsHealthy ? [] : member == mesh.Deaf ? [ProblemDetail.OfText(disk), ProblemDetail.Of(silence)] : [ProblemDetail.Of(silence)];
         problems = mesh.IsFarPathCut && member == mesh.Deaf ? [ProblemDetail.OfText("VXLAN is blocked")] : problems;
+        Problem blocked = DataPathProblems.WireGuardBlocked.Raise("wireguard", ("7949", "to this host"));
+        problems = mesh.IsWireGuardBlocked && member == mesh.Deaf ? [ProblemDetail.Of(blocked)] : problems;
+        problems = mesh.IsHealthy ? [.. problems, .. ServiceProblemsOn(member)] : problems;
         int alive = mesh.Members.Length - (mesh.IsHealthy ? 0 : 1);
         return new(
             "0.1.0",
@@ -94,6 +104,24 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         };
     }
 
+    private IEnumerable<ProblemDetail> ServiceProblemsOn(Member host)
+    {
+        MeshView view = mesh.Current with { Self = host.Id };
+        MembershipView members = new(host.Id, mesh.Members.ToImmutableSortedDictionary(one => one.Id, one => one));
+        return ServiceProblems.Of(ServiceHealth.WithFailures(view), view, members)
+            .Where(problem => problem.Type.Severity != Severity.Notice).Select(ProblemDetail.Of);
+    }
+
+    private TrafficReport TrafficOf(Member host) => host != mesh.Members[0] ? new([], [], []) : new(
+        [new(MadeUpMesh.HostileName, host.Name, 20, 0), new("web-1", host.Name, 1_500_000, 32_000)],
+        [new(mesh.Deaf.Name, host.Name, 1_499_000)],
+        []);
+
+    /// <summary>Port 80 is refused, and port 443 is open.</summary>
+    private static TraceConnection ConnectionTo(string port) => port.StartsWith("80%2F", StringComparison.Ordinal)
+        ? new("80/tcp", Allowed: false) { Address = "10.0.0.4:80", Error = "no answer" }
+        : new("443/tcp", Allowed: true) { Address = "10.0.0.4:443", Milliseconds = 1 };
+
     private byte[] Answer(Member host, string[] path) => path switch
     {
         ["status"] => Json(StatusOf(host), ModelJson.Default.StatusReport),
@@ -106,6 +134,8 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         ["connections"] => Json(MadeUpConnections.Of(mesh, host), ModelJson.Default.ContainerAccessArray),
         ["paths"] => Json([.. mesh.Members.Where(member => member != host).Select(member => WaysOf(host, member))], ModelJson.Default.PathRowArray),
         ["trace", var own, var peer, "half"] => Json(HalfOf(own, peer), ModelJson.Default.TraceHalf),
+        ["trace", _, _, "connection", "port", var port] => Json(ConnectionTo(port), ModelJson.Default.TraceConnection),
+        ["traffic"] => Json(TrafficOf(host), ModelJson.Default.TrafficReport),
         _ => throw new InvalidOperationException($"nobody told the made-up hosts what to answer to {string.Join('/', path)}"),
     };
 
@@ -118,6 +148,8 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
             Id = other.Id.ToString(),
             VxlanIn = !IsLost(other, host),
             VxlanOut = !IsLost(host, other),
+            BlockedIn = mesh.IsWireGuardBlocked && host == mesh.Deaf ? ["encrypted"] : [],
+            BlockedOut = mesh.IsWireGuardBlocked && other == mesh.Deaf ? ["encrypted"] : [],
             Encryption = host == mesh.Deaf || other == mesh.Deaf ? PathSummary.WireGuard : PathSummary.Clear,
         };
 
@@ -131,6 +163,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
         (Member host, Member other) = (Member(own.Owner), Member(peer.Owner));
         (TraceStation here, TraceStation there) = (Endpoint(own), Endpoint(peer));
         bool isHeard = !IsLost(host, other) && !IsLost(other, host);
+        isHeard &= !(mesh.IsWireGuardBlocked && network.Record.Name == "demo" && host != other);
         TraceUnderlay underlay = new(
             here.Vtep, 7948, "eth0", here.Vtep, "", LetsPeerIn: true, 1500, 1500, isHeard ? null : WaysOf(host, other));
         return new(
@@ -145,7 +178,7 @@ internal sealed class MadeUpHosts(MadeUpMesh mesh, string directory) : IMeshHost
     }
 
     private (NetworkView Network, EndpointView Endpoint) Find(string id) => (
-        from network in mesh.View.Networks.Values
+        from network in mesh.Current.Networks.Values
         from endpoint in network.Endpoints.Values
         where endpoint.Id.ToString() == id
         select (network, endpoint)).Single();

@@ -52,6 +52,15 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>The second host's packets do not arrive at <see cref="Deaf"/>, which reports that.</summary>
     public bool IsFarPathCut { get; set; }
 
+    /// <summary>WireGuard's port is blocked at <see cref="Deaf"/>, and the network "demo" is encrypted.</summary>
+    public bool IsWireGuardBlocked { get; set; }
+
+    /// <summary>The last host has <c>admin.enabled = off</c>.</summary>
+    public bool IsLastUnaskable { get; set; }
+
+    /// <summary>With all changes since the start.</summary>
+    public MeshView Current => _control.Mesh ?? View;
+
     public ImmutableArray<Member> Members { get; }
 
     public MeshView View { get; }
@@ -115,6 +124,13 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     /// <summary>As with <c>admin.enabled = off</c>.</summary>
     public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
+    /// <summary>The first host suspects another, which no host reports as a problem yet.</summary>
+    public void Suspect(int index)
+    {
+        _control.Members[index] = Members[index] with { Status = MemberStatus.Suspect };
+        _control.Status = _control.Status! with { NodesAlive = Members.Length - 1 };
+    }
+
     public void AddEdge(Contracts.EdgeRow edge) => _control.Status = _control.Status! with { Edges = [edge] };
 
     public void AddClient()
@@ -134,13 +150,20 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         return Ipv4.ToText(address);
     }
 
-    /// <summary>Attaches the first container of "demo" to "backend" too.</summary>
-    public void AttachTwice()
+    /// <summary>Attaches containers of "demo" to "backend" too.</summary>
+    public void AttachTwice(params string[] containers)
     {
         NetworkView[] networks = [.. View.Networks.Values];
-        EndpointView first = networks[0].Endpoints.Values.First();
-        EndpointView second = new(new EndpointId(UInt128.MaxValue), first.Owner, first.Record with { Address = networks[1].Record.Subnet.Last - 1 });
-        _control.Mesh = View with { Networks = View.Networks.SetItem(networks[1].Id, networks[1] with { Endpoints = networks[1].Endpoints.Put(second) }) };
+        NetworkView backend = networks[1];
+        foreach ((int index, string name) in containers.Index())
+        {
+            EndpointView first = networks[0].Endpoints.Values.Single(one => one.Name == name);
+            EndpointRecord record = first.Record with { Address = backend.Record.Subnet.Last - 1 - (uint)index };
+            EndpointView second = new(new EndpointId(UInt128.MaxValue - (uint)index), first.Owner, record);
+            backend = backend with { Endpoints = backend.Endpoints.Put(second) };
+        }
+
+        _control.Mesh = View with { Networks = View.Networks.SetItem(backend.Id, backend) };
     }
 
     public async ValueTask DisposeAsync()
@@ -209,6 +232,11 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         // As Compose gives them. The first nine containers of a small mesh are three services with a replica on each host.
         ImmutableArray<string> aliases = index is < 9 or > 100 ? [name, s_services[index % s_services.Length]] : [name];
         EndpointRecord record = new(name, 1, address, mac, 1, 1, $"{index + 1:x64}", aliases, health) { Allow = index is 0 or 3 ? [] : null };
+        if (aliases is [_, var service])
+        {
+            record = record with { Labels = record.Labels.With(ContainerLabels.Joins, service) };
+        }
+
         return new(new EndpointId((UInt128)(index + 1)), Members[owner].Id, record)
         {
             IsOnDeadHost = Members[owner].Status == MemberStatus.Dead,

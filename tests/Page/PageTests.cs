@@ -70,7 +70,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     [BrowserFact]
     public async Task A_container_on_two_networks_counts_once_and_is_traced_on_the_shared_one()
     {
-        _mesh.AttachTwice();
+        _mesh.AttachTwice("web-1");
         IPage page = await browser.OpenAsync(_mesh);
         ILocator web = page.Locator("#container-list tr").Filter(new() { Has = page.GetByText("web-1", new() { Exact = true }) });
 
@@ -163,8 +163,13 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     {
         IPage page = await browser.OpenAsync(_mesh);
 
-        await Shows("Services", ["Service", "Network", "Healthy", "Replicas"], 2,
-            "shop", "demo", "2 of 3", "worker-4 on docker-node2 (host unreachable), web-1 on docker-node1 and cron-7 on docker-node3");
+        await Shows("Services", ["Service", "Networks", "Hosts", "Ready", "State"], 2,
+            "shop",
+            "demo",
+            "docker-node1, docker-node2 and docker-node3",
+            "2 of 3",
+            "degraded: worker-4 is on docker-node2, which is unreachable "
+                + "What to do: bring docker-node2 back, or start the service on another host");
         await Shows("Hosts", ["Host", "State", "Address", "Path", "Version", "Last seen", "Containers"], 0,
             "docker-node2", "unreachable", "192.168.205.11", "none", "0.1.0", "3 min ago", "9");
         await Shows("Ingress ports", ["Port", "Service", "State", "Containers"], 0,
@@ -188,6 +193,18 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
             await Expect(table.GetByRole(AriaRole.Columnheader)).ToHaveTextAsync(headings);
             await Expect(table.Locator("tbody tr").Nth(row).Locator("th, td")).ToHaveTextAsync(cells);
         }
+    }
+
+    [BrowserFact]
+    public async Task The_busiest_containers_and_pairs_of_hosts_are_shown_with_what_is_unknown()
+    {
+        IPage page = await browser.OpenAsync(_mesh);
+
+        await Expect(page.Locator("#container-traffic tr:first-child > *"))
+            .ToHaveTextAsync(["web-1", "docker-node1", "1.5 MB/s", "32.0 kB/s"]);
+        await Expect(page.Locator("#pair-traffic tr > *"))
+            .ToHaveTextAsync(["docker-node3", "docker-node1", "1.5 MB/s"]);
+        await Expect(page.Locator("#traffic-note")).ToContainTextAsync("the traffic of docker-node2 is unknown");
     }
 
     [BrowserFact]
@@ -250,6 +267,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await Expect(page.Locator("#event-list li").First).ToContainTextAsync(MadeUpMesh.HostileName);
         await page.Locator("#container-list button").Filter(new() { HasText = MadeUpMesh.HostileName }).ClickAsync();
         await Expect(page.Locator("#trace")).ToContainTextAsync(MadeUpMesh.HostileName);
+        await Expect(page.Locator("#container-traffic")).ToContainTextAsync(MadeUpMesh.HostileName);
+        _mesh.Change(MadeUpMesh.HostileName, one => one with { Health = EndpointHealth.Unhealthy });
         await Expect(page.Locator("#service-list")).ToContainTextAsync(MadeUpMesh.HostileName);
         await Expect(page.Locator("#refusal-list")).ToContainTextAsync(MadeUpMesh.HostileName);
         await Expect(page.Locator("img")).ToHaveCountAsync(0);

@@ -108,7 +108,8 @@ public static class EndpointDescription
         // The chosen ports count even before they are open, so that a restart of the daemon changes no record.
         IEnumerable<EnginePort> chosen = container.Ports.Concat(request?.Ports ?? []).Where(port => !port.IsRandom);
         string published = PublishedBy(chosen.Concat(container.ListedPorts));
-        return published.Length > 0 ? labels.With(ContainerLabels.Published, published) : labels;
+        return published.Length == 0 ? labels : labels.With(ContainerLabels.Published, published)
+            .With(ContainerLabels.Mappings, MappedPorts.Describe(chosen, container.ListedPorts));
     }
 
     /// <summary>Several sysctls make Docker leave the address out, so its own report decides.</summary>

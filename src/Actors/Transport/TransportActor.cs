@@ -69,7 +69,7 @@ public sealed class TransportActor : TransportReceiver, IWithTimers, IAnswersPro
             _session.Register(new(WireType.PathAsk, WireType.PathAnswer, Self));
             _tests.Attach(executor);
         });
-        Receive<GetPaths>(_ => Sender.Tell(_sender.Prober.Status));
+        Receive<GetPaths>(_ => Sender.Tell(_sender.Prober.Status with { Blocked = [.. _sender.Prober.Blocked] }));
         Receive<GetTransportStatus>(_ => Sender.Tell(Status()));
     }
 

@@ -144,19 +144,10 @@ public static class ClientCommands
         string.Join(", ", client.Networks) + (client.To is null ? "" : $" (only {client.To})"),
         string.Join(", ", client.Addresses),
         client.Traffic is null ? "unknown" : client.Traffic.LastHandshake is { } last ? $"{Durations.Format(DateTime.UtcNow - last)} ago" : "never",
-        Bytes(client.Traffic?.ReceivedBytes),
-        Bytes(client.Traffic?.SentBytes),
+        ByteSize.Text(client.Traffic?.ReceivedBytes),
+        ByteSize.Text(client.Traffic?.SentBytes),
         client.Expires is { } end ? $"in {Durations.Format(end - DateTime.UtcNow)}" : "never",
     ];
-
-    private static string Bytes(long? bytes) => bytes switch
-    {
-        null => "-",
-        < 1000 => string.Create(CultureInfo.InvariantCulture, $"{bytes} B"),
-        < 1_000_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e3:0.0} kB"),
-        < 1_000_000_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e6:0.0} MB"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1e9:0.0} GB"),
-    };
 }
 
 /// <summary>A client's key pair in base64. The daemon never sees the private key.</summary>

@@ -7,11 +7,13 @@ namespace MeshNet.Cli.Top;
 /// <summary><c>meshnet top</c>: hosts, networks and rates on a screen that refreshes itself; in a pipe, once and as plain text.</summary>
 public static class TopCommand
 {
+    private const int BusiestShown = 8;
+
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
     public static Command Create(CliContext context)
     {
-        Command command = new("top", "Watch hosts, networks and the rates of gossip and DNS; q quits");
+        Command command = new("top", "Watch hosts, networks, and the traffic of containers and hosts; q quits");
         command.SetAction(CliContext.Run(async (parsed, cancellation) =>
         {
             using DaemonClient daemon = context.Connect(parsed);
@@ -38,13 +40,13 @@ public static class TopCommand
         {
             try
             {
-                screen.Show(TopScreen.Lines(before, before));
+                screen.Show(TopScreen.Lines(before, before, BusiestShown));
                 while (!await TerminalScreen.WaitForQuitAsync(RefreshInterval, cancellation))
                 {
                     try
                     {
                         TopSample now = await TopSample.TakeAsync(daemon, cancellation);
-                        screen.Show(TopScreen.Lines(before, now));
+                        screen.Show(TopScreen.Lines(before, now, BusiestShown));
                         before = now;
                     }
                     catch (CliException failure)

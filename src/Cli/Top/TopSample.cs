@@ -13,15 +13,19 @@ internal sealed record TopSample(
     /// <summary>A slower host shows no rates for that refresh.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
+    public TrafficReport Traffic { get; init; } = new([], [], []) { Measuring = true };
+
     public static async Task<TopSample> TakeAsync(DaemonClient daemon, CancellationToken cancellation)
     {
         Task<NodeRow[]> nodes = daemon.GetAsync("/meshnet/nodes", ModelJson.Default.NodeRowArray, cancellation);
         Task<NetworkRow[]> networks = daemon.GetAsync("/meshnet/networks", ModelJson.Default.NetworkRowArray, cancellation);
         Task<StatusReport> status = daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
-        await Task.WhenAll(nodes, networks, status);
+        Task<TrafficReport> traffic =
+            daemon.GetAsync(TrafficReport.SurveyRoute, ModelJson.Default.TrafficReport, cancellation);
+        await Task.WhenAll(nodes, networks, status, traffic);
         StatusReport own = await status;
         ImmutableSortedDictionary<string, StatusReport> reports = (await OthersAsync(daemon, cancellation)).SetItem(own.NodeId, own);
-        return new(Stopwatch.GetTimestamp(), own, await nodes, await networks, reports);
+        return new(Stopwatch.GetTimestamp(), own, await nodes, await networks, reports) { Traffic = await traffic };
     }
 
     private static async Task<ImmutableSortedDictionary<string, StatusReport>> OthersAsync(DaemonClient daemon, CancellationToken cancellation)

@@ -9,8 +9,9 @@ internal static class TopScreen
     private static readonly string[] s_hosts = ["HOST", "STATUS", "ENDPOINTS", "GOSSIP OUT/s", "GOSSIP IN/s", "DNS/s"];
     private static readonly string[] s_networks = ["NETWORK", "SUBNET", "ENDPOINTS", "STATE"];
 
-    /// <summary>Problems, hosts, and networks sorted by container count.</summary>
-    public static ImmutableArray<string> Lines(TopSample before, TopSample now)
+    /// <summary>Problems, hosts, traffic, and networks sorted by container count.</summary>
+    /// <param name="busiest">How many containers and pairs of hosts are listed.</param>
+    public static ImmutableArray<string> Lines(TopSample before, TopSample now, int busiest = int.MaxValue)
     {
         StatusReport status = now.Status;
         using StringWriter lines = new();
@@ -27,9 +28,45 @@ internal static class TopScreen
         text.WriteLine();
         Table.Print(text, s_hosts, now.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => Host(node, before, now)));
         text.WriteLine();
+        PrintTraffic(text, now.Traffic, busiest);
         Table.Print(text, s_networks, now.Networks.OrderByDescending(network => network.Endpoints).Select(network =>
             new[] { network.Name, network.Subnet, network.Endpoints.ToString(CultureInfo.InvariantCulture), network.State }));
         return [.. lines.ToString().TrimEnd().Split(Environment.NewLine)];
+    }
+
+    private static void PrintTraffic(TextWriter text, TrafficReport traffic, int busiest)
+    {
+        Print(
+            ["CONTAINER", "HOST", "IN/s", "OUT/s"],
+            [.. traffic.Containers.Select(one => new[] { one.Name, one.Host, Size(one.Received), Size(one.Sent) })]);
+        Print(
+            ["FROM", "TO", "BYTES/s"],
+            [.. traffic.Pairs.Select(one => new[] { one.From, one.To, Size(one.BytesPerSecond) })]);
+        string[] idle = traffic.Containers.IsEmpty && traffic.Pairs.IsEmpty ? ["none was counted"] : [];
+        string[] notes = [.. traffic.Measuring ? ["being measured"] : idle, .. traffic.Gaps.Take(busiest)];
+        Array.ForEach(notes, note => text.WriteLine($"traffic: {note}"));
+        if (notes.Length > 0)
+        {
+            text.WriteLine();
+        }
+
+        void Print(string[] headings, string[][] rows)
+        {
+            if (rows.Length == 0)
+            {
+                return;
+            }
+
+            Table.Print(text, headings, rows.Take(busiest));
+            if (rows.Length > busiest)
+            {
+                text.WriteLine($"and {rows.Length - busiest} more, which 'meshnet top | cat' lists");
+            }
+
+            text.WriteLine();
+        }
+
+        static string Size(long bytes) => ByteSize.Text(bytes);
     }
 
     private static string[] Host(NodeRow node, TopSample before, TopSample now)

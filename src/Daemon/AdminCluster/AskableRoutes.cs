@@ -19,6 +19,7 @@ internal static class AskableRoutes
         ("GET", "/meshnet/address-space"),
         ("GET", "/meshnet/events"),
         ("GET", "/meshnet/paths"),
+        ("GET", "/meshnet/traffic"),
         ("GET", "/meshnet/vitals"),
         ("GET", "/meshnet/doctor"),
         ("GET", "/meshnet/config"),

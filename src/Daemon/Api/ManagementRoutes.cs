@@ -61,7 +61,11 @@ public static class ManagementRoutes
     public static void MapWriting(IEndpointRouteBuilder routes, IMeshControl control)
     {
         Get(routes, "/meshnet/paths", ModelJson.Default.PathRowArray, async context =>
-            Rows.Paths(await control.PathsAsync(context.RequestAborted), await control.ViewAsync(context.RequestAborted)))
+        {
+            CancellationToken aborted = context.RequestAborted;
+            PathRow[] probed = Rows.Paths(await control.PathsAsync(aborted), await control.ViewAsync(aborted));
+            return Rows.WithBlocked(probed, await control.KnownPathsAsync(aborted));
+        })
             .Describe("Probes the paths between this host and all others, which takes up to two seconds");
         Get(routes, "/meshnet/pings", ModelJson.Default.PingRowArray, context => control.PingsAsync(context.RequestAborted))
             .Describe("Pings the hosts that this one has a plain path to, and finds the largest packet that passes");

@@ -1,6 +1,7 @@
 using MeshNet.Actors.AdminCluster;
 using MeshNet.Contracts;
 using MeshNet.Diagnostics.Probes;
+using MeshNet.Protocol.Traffic;
 
 namespace MeshNet.Daemon.Control;
 
@@ -15,6 +16,9 @@ public sealed record Figures(ActorAnswers? Told, AdminStatus? Admin, StatusRepor
 
     /// <summary>The path to each other host whose path is known. Only a scrape collects them.</summary>
     public ImmutableArray<(Member Peer, PathSummary Path)> Paths { get; init; } = [];
+
+    /// <summary>Only a scrape collects it.</summary>
+    public TrafficReading? Traffic { get; init; }
 
     /// <summary>The reader may not learn which names containers looked up, and whom they called.</summary>
     public bool WithholdsPrivate { get; init; }

@@ -95,6 +95,23 @@ public static class Rows
             : PathSummary.WireGuard;
     }
 
+    /// <summary>Adds what the daemon's own probes know of the paths that only some networks take.</summary>
+    public static PathRow[] WithBlocked(PathRow[] rows, PathAnswers known)
+    {
+        ILookup<string, BlockedPath> blocked = (known.Status?.Blocked ?? [])
+            .Where(one => one.Path != ProbePath.Vxlan).ToLookup(one => one.Peer.ToString());
+        return
+        [
+            .. rows.Select(row => row with
+            {
+                BlockedIn = [.. blocked[row.Id].Where(one => one.IsInbound).Select(KindOf)],
+                BlockedOut = [.. blocked[row.Id].Where(one => one.IsOutbound).Select(KindOf)],
+            }),
+        ];
+
+        static string KindOf(BlockedPath one) => one.Path == ProbePath.WireGuard ? "encrypted" : "direct";
+    }
+
     public static PathRow[] Paths(PortReports paths) =>
     [
         .. paths.Reports.Select(path => new PathRow(
@@ -136,6 +153,8 @@ public static class Rows
     [
         .. from network in view.Networks.Values
            let services = network.Endpoints.Values.SelectMany(endpoint => ServiceNames(network.Record, endpoint.Record)).ToHashSet(StringComparer.Ordinal)
+           let virtualIps = network.NamedAddresses
+               .ToLookup(one => one.Name, one => Ipv4.ToText(one.Address), NameComparer.Instance)
            from endpoint in network.Endpoints.Values
            orderby network.Record.Name, endpoint.Address
            select new EndpointRow(
@@ -156,9 +175,19 @@ public static class Rows
                Ports = [.. ExposedBy(endpoint.Record).Select(ports => $"{ports}")],
                PublishedPorts = [.. endpoint.Record.Labels.Find(ContainerLabels.Published)?.Split(',') ?? []],
                IngressPorts = [.. endpoint.Record.Ingress.Select(port => port.Place).Distinct()],
+               Mappings = [.. MappingsOf(endpoint.Record)],
+               Project = endpoint.Record.Labels.Find(ContainerLabels.ComposeProject) ?? "",
+               VirtualIps = [.. NameIndex.NamesOf(endpoint).SelectMany(name => virtualIps[name]).Distinct()],
                Services = [.. NameIndex.NamesOf(endpoint).Where(services.Contains)],
            },
     ];
+
+    private static IEnumerable<MappingRow> MappingsOf(EndpointRecord endpoint) => endpoint.Ingress
+        .Select(port => new MappingRow("", port.Ports.Numbers, $"{port.ContainerPorts}"))
+        .Concat(
+            from one in PublishedRange.Parse(endpoint.Labels.Find(ContainerLabels.Mappings) ?? "")
+            select new MappingRow(one.Address, one.OnHost.Numbers, $"{one.InContainer}"))
+        .Distinct();
 
     private static IEnumerable<PortRange> ExposedBy(EndpointRecord endpoint) =>
         endpoint.Ports.Union(endpoint.Sharers.SelectMany(sharer => sharer.Ports));

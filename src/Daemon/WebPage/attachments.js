@@ -3,7 +3,9 @@
 
 /**
  * @typedef {{ Id: string, Node: string, Network: string, Container: string, IsHost?: boolean, IsClient?: boolean,
- *   Health: string, NodeDead: boolean, Ports: string[], PublishedPorts: string[], IngressPorts: string[] }} Endpoint
+ *   Name: string, QualifiedName: string, Project: string, Services: string[], Health: string, NodeDead: boolean,
+ *   Address: string, IPv6Address: string, VirtualIps: string[], Ports: string[], PublishedPorts: string[],
+ *   IngressPorts: string[], Mappings: { Address: string, HostPorts: string, ContainerPorts: string }[] }} Endpoint
  */
 
 /**
@@ -21,13 +23,6 @@ export const keyOf = endpoint => (isContainer(endpoint) && endpoint.Container ? 
 /** @param {Endpoint} endpoint */
 export const healthOf = endpoint => (endpoint.NodeDead ? 'host unreachable' : endpoint.Health);
 
-/** @param {Endpoint} endpoint */
-export const portsOf = endpoint => [
-  ...endpoint.IngressPorts.map(port => `${port} (ingress)`),
-  ...endpoint.PublishedPorts.map(port => `${port} (published)`),
-  ...endpoint.Ports,
-];
-
 /** @param {Endpoint[]} endpoints */
 export const countContainers = endpoints => new Set(endpoints.filter(isContainer).map(keyOf)).size;
 
@@ -35,8 +30,10 @@ export const countContainers = endpoints => new Set(endpoints.filter(isContainer
  * The endpoints of two containers on a network that they share. If there is none, any two, for which the trace says so.
  * @param {Endpoint[]} from
  * @param {Endpoint[]} to
+ * @param {string} preferred a network's name
  */
-export function onSharedNetwork(from, to) {
-  const shared = from.find(one => to.some(other => other.Network === one.Network)) ?? from[0];
+export function onSharedNetwork(from, to, preferred) {
+  const all = from.filter(one => to.some(other => other.Network === one.Network));
+  const shared = all.find(one => one.Network === preferred) ?? all[0] ?? from[0];
   return [shared, to.find(other => other.Network === shared?.Network) ?? to[0]];
 }

@@ -1,21 +1,19 @@
-// All containers of the mesh, a page at a time, and a box that finds any of them. Also the services that they form.
+// All containers of the mesh, a page at a time, and a box that finds any of them.
 
-import { healthOf, isContainer, keyOf, portsOf } from './attachments.js';
-import { both, byId, names, number, plural } from './dom.js';
+import { healthOf, isContainer, keyOf } from './attachments.js';
+import { both, byId, number, plural } from './dom.js';
+import { portsOf } from './ports.js';
 import { Rows } from './rows.js';
+import { matcherOf, textOf } from './search.js';
 
 const PageSize = 50;
-const PortsMost = 4;
-const ServicesMost = 100;
+const PortsMost = 8;
 
 export class Containers {
   #containers = [];
   #texts = [];
   #network = '';
   #page = 0;
-
-  /** A problem for each service that has no healthy container, and for each unhealthy container of no service. */
-  problems = [];
 
   /**
    * @param trace takes the containers that are chosen
@@ -26,12 +24,14 @@ export class Containers {
     this.leaveNetwork = leaveNetwork;
     byId('show-all').addEventListener('click', () => this.find(''));
     this.list = new Rows(byId('container-list'), endpoints => this.#row(endpoints), key => {
-      trace.choose(this.#listed().filter(endpoint => keyOf(endpoint) === key));
+      trace.choose(this.#containers.filter(endpoint => keyOf(endpoint) === key));
       this.draw();
     });
-    this.services = new Rows(byId('service-list'), serviceRow, words => this.find(words));
     this.filter = byId('filter');
-    this.filter.addEventListener('input', () => this.#turn(-Infinity));
+    this.filter.addEventListener('input', () => {
+      this.#turn(-Infinity);
+      trace.uncover(byId('container-list').firstElementChild, this.filter);
+    });
     byId('page-back').addEventListener('click', () => this.#turn(-1));
     byId('page-on').addEventListener('click', () => this.#turn(1));
   }
@@ -39,16 +39,13 @@ export class Containers {
   /** @param endpoints as /meshnet/endpoints lists them */
   show(endpoints) {
     this.#containers = endpoints;
-    this.#texts = endpoints.map(one => [
-      one.Name, one.Address, one.IPv6Address, one.Node, one.Network, healthOf(one), one.Container,
-      ...one.Services, ...portsOf(one),
-    ].join(' ').toLowerCase());
-    this.#showServices();
+    this.#texts = endpoints.map(textOf);
     this.draw();
   }
 
   ofNetwork(network) {
     this.#network = network;
+    this.trace.prefer(network);
     byId('containers-title').textContent = network === '' ? 'Containers' : `Containers of ${network}`;
     this.#turn(-Infinity);
   }
@@ -61,9 +58,9 @@ export class Containers {
   }
 
   draw() {
-    const words = this.filter.value.toLowerCase().split(/\s+/);
-    const matches = new Set(this.#containers.filter((container, index) => words.every(word =>
-      this.#texts[index].includes(word) || isExactly(container, word) || hasPort(container, word))));
+    const matchers = this.filter.value.toLowerCase().split(/\s+/).map(matcherOf);
+    const matches = new Set(this.#containers.filter((container, index) =>
+      matchers.every(isMatch => isMatch(container, this.#texts[index]))));
     const found = [...Map.groupBy(this.#listed(), keyOf).values()].filter(endpoints => endpoints.some(endpoint => matches.has(endpoint)))
       .sort(([one], [other]) => isContainer(other) - isContainer(one));
     const last = Math.max(0, Math.ceil(found.length / PageSize) - 1);
@@ -80,23 +77,6 @@ export class Containers {
   /** The endpoints on the chosen network, or on all. */
   #listed() {
     return this.#containers.filter(container => this.#network === '' || container.Network === this.#network);
-  }
-
-  /** Those that lack replicas come first. */
-  #showServices() {
-    const all = this.#containers.flatMap(container => container.Services.map(name => ({ name, container })));
-    const services = [...Map.groupBy(all, ({ name, container }) => `service:${name} network:${container.Network}`)].map(([key, members]) => {
-      const replicas = members.map(member => member.container).sort((one, other) => isHealthy(one) - isHealthy(other));
-      return { key, name: members[0].name, replicas };
-    }).sort((one, other) => isHealthy(one.replicas[0]) - isHealthy(other.replicas[0]) || (one.key < other.key ? -1 : 1));
-    this.problems = services.filter(service => !service.replicas.some(isHealthy)).map(({ name, replicas }) => ({
-      Text: `Service ${name} on network ${replicas[0].Network} has 0 of ${number(replicas.length)} containers healthy`,
-      Hosts: [...new Set(replicas.map(replica => replica.Node))],
-    }));
-    this.problems.push(...unhealthyLoners(this.#containers));
-    this.services.show(services.slice(0, ServicesMost));
-    byId('service-note').textContent = services.length === 0 ? 'None. A Compose service, a network alias or the label meshnet.service makes one.'
-      : services.length > ServicesMost ? `${number(services.length - ServicesMost)} more are left out. Find their containers by the service’s name.` : '';
   }
 
   #turn(pages) {
@@ -118,7 +98,7 @@ export class Containers {
         container.Node,
         lines(one => one.Network),
         health === 'none' ? '' : health,
-        names(portsOf(container), PortsMost) ?? '',
+        listPorts(portsOf(container)),
       ],
       broken: container.NodeDead || health === 'unhealthy' ? 4 : -1,
       pressed: this.trace.has(container),
@@ -137,26 +117,5 @@ function describeRange(found, first, shown) {
 
 const nameOf = container => container.Name || container.Container.slice(0, 12);
 
-/** Compose's container_name can be the service's name, and then makes no alias. */
-const unhealthyLoners = endpoints => [...Map.groupBy(endpoints, keyOf).values()]
-  .filter(own => own.every(one => healthOf(one) === 'unhealthy' && one.Services.length === 0))
-  .map(([{ Name, Node }]) => ({ Text: `Container ${Name} is unhealthy`, Hosts: [Node] }));
-
-/** As in DNS, a container without a health check counts. */
-const isHealthy = container => ['healthy', 'none'].includes(healthOf(container));
-
-/** Whether a word such as "service:web" or "network:demo" is true of it. */
-const isExactly = (container, word) => word.includes(':')
-  && (word === `network:${container.Network}`.toLowerCase() || container.Services.some(service => word === `service:${service}`));
-
-/** Whether a number is within one of its ranges, such as "8000-8100/tcp". */
-const hasPort = (container, word) => /^\d+$/.test(word) && portsOf(container).some(ports => {
-  const [first, last = first] = ports.split('/')[0].split('-').map(Number);
-  return first <= Number(word) && Number(word) <= last;
-});
-
-function serviceRow({ key, name, replicas }) {
-  const healthy = replicas.filter(isHealthy).length;
-  const described = replicas.map(replica => `${nameOf(replica)} on ${replica.Node}${isHealthy(replica) ? '' : ` (${healthOf(replica)})`}`);
-  return { key, cells: [name, replicas[0].Network, `${number(healthy)} of ${number(replicas.length)}`, names(described)], broken: healthy < replicas.length ? 2 : -1 };
-}
+const listPorts = ports => (ports.length > PortsMost
+  ? [...ports.slice(0, PortsMost - 1), `and ${number(ports.length - PortsMost + 1)} more`] : ports).join('\n');

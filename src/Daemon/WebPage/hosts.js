@@ -2,6 +2,7 @@
 
 import { byId, differs, element, number, plural } from './dom.js';
 import { faultOf } from './edges.js';
+import { replaceKeepingFocus } from './focus.js';
 import { isUp, ring } from './ring.js';
 import { Rows } from './rows.js';
 
@@ -51,7 +52,10 @@ export class Hosts {
     byId('ring').replaceChildren(ring(this.#hosts, this.#edges, this.ways, this.#chosen, id => this.#choose(id)));
     byId('ways').textContent = this.isKnown ? this.#describeWays() : 'The state of the paths is unknown';
     byId('way-legend').hidden = this.answering.length < 2;
-    byId('host-details').replaceChildren(...this.#details());
+    const details = this.#details();
+    if (differs(byId('host-details'), details.map(part => part.textContent))) {
+      replaceKeepingFocus(byId('host-details'), details);
+    }
   }
 
   #choose(id) {

@@ -5,13 +5,15 @@ import { countContainers } from './attachments.js';
 import { showClients } from './clients.js';
 import { Containers } from './containers.js';
 import { ask, Feed, repeat, takeKey } from './daemon.js';
-import { byId, number, plural } from './dom.js';
+import { byId, names, number, plural } from './dom.js';
 import { showEdges } from './edges.js';
 import { listen } from './events.js';
 import { Hosts } from './hosts.js';
 import { Networks, showAccess } from './networks.js';
 import { showProblems } from './problems.js';
+import { Services } from './services.js';
 import { Trace } from './trace.js';
+import { showTraffic } from './traffic.js';
 import { Ways } from './ways.js';
 
 /** With these, the page notices a silent daemon within 7 s. */
@@ -22,6 +24,7 @@ const ways = new Ways();
 const trace = new Trace(() => containers.draw());
 const containers = new Containers(trace, () => networks.choose(null));
 const networks = new Networks(network => containers.ofNetwork(network));
+const services = new Services(words => containers.find(words));
 const hosts = new Hosts(ways, name => containers.find(name));
 
 /** The daemon's last answers. */
@@ -51,6 +54,7 @@ const surveySoon = repeat(async () => {
   await showConnections(canAsk());
   trace.follow(endpoints);
   await showAccess(canAsk());
+  await showTraffic();
 });
 
 // The browser knows at once that it has lost the network, or has it back.
@@ -71,11 +75,12 @@ function refreshSoon() {
 }
 
 async function loadHosts() {
-  status = await ask('status', Promptly);
+  const now = await ask('status', Promptly);
+  nodes = now.Node !== '' ? await ask('nodes', Promptly) : [];
+  status = now;
   gotStatus();
   byId('place').textContent = isInMesh() ? `seen from ${status.Node}` : '';
   listen(canAsk(), refreshSoon);
-  nodes = isInMesh() ? await ask('nodes', Promptly) : [];
   ways.follow(nodes);
   showEdges(status.Edges ?? []);
   showHosts();
@@ -99,6 +104,7 @@ async function loadContainers() {
   containers.show(endpoints);
   trace.follow(endpoints);
   showHosts();
+  services.show(isInMesh() ? await ask('services') : []);
   await networks.show(rows, isInMesh());
   await showClients(endpoints.some(endpoint => endpoint.IsClient));
 }
@@ -106,12 +112,22 @@ async function loadContainers() {
 function showHosts() {
   const byHost = Map.groupBy(endpoints, endpoint => endpoint.Node);
   nodes.forEach(node => { node.Containers = countContainers(byHost.get(node.Name) ?? []); });
-  byId('facts').textContent = [
+  hosts.show(nodes, status.Edges ?? []);
+}
+
+function describeFacts() {
+  return [
     `${number(status.NodesAlive)} of ${plural(status.NodesKnown, 'host')} reachable`,
     plural(rows.length, 'network'),
     plural(countContainers(endpoints), 'container'),
   ].join(' · ');
-  hosts.show(nodes, status.Edges ?? []);
+}
+
+/** A host's silence shows in the facts some seconds before any host reports it as a problem. */
+function silence() {
+  const count = status ? status.NodesKnown - status.NodesAlive : 0;
+  const silent = nodes.filter(node => ['suspect', 'dead'].includes(node.Status)).map(node => node.Name);
+  return count > 0 ? [{ Text: `No answer from ${names(silent) ?? plural(count, 'host')}`, Hosts: [status.Node] }] : [];
 }
 
 function show() {
@@ -127,7 +143,10 @@ function show() {
   hosts.isKnown = pulse.isCurrent;
   hosts.draw();
 
-  const problems = [...ways.problems(id => hosts.nameOf(id)), ...told, ...containers.problems];
+  const reported = [...ways.problems(id => hosts.nameOf(id)), ...told];
+  const problems = reported.length > 0 ? reported : silence();
+  byId('facts').textContent = status ? describeFacts() : '';
+  trace.followProblems(problems);
   showProblems(problems, state);
   const count = failed ? '?' : number(problems.length);
   document.title = `${failed || problems.length > 0 ? `(${count}) ` : ''}MeshNet`;

@@ -30,7 +30,13 @@ export class Networks {
   async choose(id) {
     this.#chosen = id;
     this.changed(this.#networks.find(network => network.Id === id)?.Name ?? '');
-    await this.#draw();
+    byId('network-details').hidden = true;
+    byId('network-note').textContent = '';
+    await this.#draw().catch(error => {
+      if (id === this.#chosen) {
+        byId('network-note').textContent = `Who owns its addresses is unknown: ${error.message}`;
+      }
+    });
   }
 
   async #draw() {
@@ -47,6 +53,7 @@ export class Networks {
     }
 
     byId('network-details').hidden = false;
+    byId('network-note').textContent = '';
     byId('space-title').textContent = shown === Pool ? 'Who owns the subnets of new networks' : `Who owns the addresses of ${nameOf(shown)}`;
     showSpace(blocks, shown === Pool ? 'network' : 'address');
   }

@@ -2,6 +2,7 @@
 
 import { command } from './command.js';
 import { byId, differs, element, number, plural } from './dom.js';
+import { replaceKeepingFocus } from './focus.js';
 
 const ShownAtFirst = 8;
 const NamedMost = 3;
@@ -31,7 +32,7 @@ export function showProblems(problems, state) {
     shown.push(element('li', {}, element('button', { type: 'button', click: more }, `Show ${problems.length - shown.length} more`)));
   }
 
-  byId('problem-list').replaceChildren(...shown);
+  replaceKeepingFocus(byId('problem-list'), shown);
 }
 
 function problem({ Text, Hosts, Code, Command }) {

@@ -13,6 +13,10 @@ const CacheMilliseconds = 5_000;
 const Losses = [
   { isLost: row => !row.VxlanIn, isIn: true, what: 'Containers’ packets' },
   { isLost: row => row.VxlanOut === false, isIn: false, what: 'Containers’ packets' },
+  ...['encrypted', 'direct'].flatMap(kind => [
+    { isLost: row => row.BlockedIn.includes(kind), isIn: true, what: `Packets of ${kind} networks` },
+    { isLost: row => row.BlockedOut.includes(kind), isIn: false, what: `Packets of ${kind} networks` },
+  ]),
   { isLost: row => !row.DatagramIn, isIn: true, what: 'Gossip datagrams' },
   { isLost: row => row.DatagramOut === false, isIn: false, what: 'Gossip datagrams' },
 ];
@@ -61,7 +65,8 @@ export class Ways {
   followProblems(problems, nodes) {
     for (const { Id, Name } of nodes) {
       const own = problems.filter(problem => problem.Hosts.includes(Name));
-      this.#doubtIfChanged(Id, 'problems', own.map(problem => problem.Code).sort());
+      const signs = own.map(({ Code, Text }) => (Code.endsWith('-blocked') ? Text : Code));
+      this.#doubtIfChanged(Id, 'problems', signs.sort());
     }
   }
 

@@ -167,7 +167,7 @@ internal sealed class ContainerCatalog
         string hostName = view.Nodes.GetValueOrDefault(host)?.Name ?? host.ToShortString();
         StackSharer? sharer = record.Sharers.FirstOrDefault(one => one.ContainerId == id);
         ImmutableSortedDictionary<string, string> labels = (sharer?.Labels ?? record.Labels).Decode()
-            .RemoveRange([ContainerLabels.Published, ContainerLabels.ProjectOnly])
+            .RemoveRange([ContainerLabels.Published, ContainerLabels.Mappings, ContainerLabels.ProjectOnly])
             .SetItem(MeshContainer.HostLabel, hostName);
         EndpointHealth health = sharer?.Health ?? record.Health;
         if (health != health.ByDocker())

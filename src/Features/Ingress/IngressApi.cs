@@ -39,19 +39,20 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
             return [];
         }
 
-        List<(string Host, IngressRow[]? Ports)> hosts = [];
+        List<(Member Host, IngressRow[]? Ports)> hosts = [];
         await foreach (HostResult result in control.Hosts
             .AskAllAsync(HostQuestion.Get("/meshnet/ingress"), HostAnswers.Timeout, cancellation))
         {
-            hosts.Add((result.Host.Name, HostAnswers.Read(result, ModelJson.Default.IngressRowArray).Answer));
+            hosts.Add((result.Host, HostAnswers.Read(result, ModelJson.Default.IngressRowArray).Answer));
         }
 
         return [.. ports.Select(port => Merge(port, hosts))];
     }
 
-    private static MeshIngressRow Merge(IngressRow port, List<(string Host, IngressRow[]? Ports)> hosts)
+    private static MeshIngressRow Merge(IngressRow port, List<(Member Host, IngressRow[]? Ports)> hosts)
     {
-        ILookup<string, string> byError = hosts.OrderBy(host => host.Host, StringComparer.Ordinal).ToLookup(host => ErrorOf(host.Ports), host => host.Host);
+        ILookup<string, string> byError = hosts.OrderBy(host => host.Host.Name, StringComparer.Ordinal)
+            .ToLookup(host => ErrorOf(host.Host, host.Ports), host => host.Host.Name);
 
         // A port that some hosts close on purpose has failed there only if it works nowhere.
         bool isOpen = byError.Contains("");
@@ -73,8 +74,15 @@ internal sealed class IngressApi(IMeshControl control) : IFeatureRoutes, IDispos
         bool IsFailure(string error) =>
             error.Length > 0 && !(isOpen && error.StartsWith(IngressRows.Closed, StringComparison.Ordinal));
 
-        string ErrorOf(IngressRow[]? theirs) => theirs is null
-            ? "cannot be checked, because the host is unreachable"
+        string ErrorOf(Member host, IngressRow[]? theirs) => theirs is null
+            ? $"cannot be checked, because the host {SilenceOf(host)}"
             : theirs.FirstOrDefault(row => row.Port == port.Port && row.Service == port.Service)?.Error ?? "is not known yet";
     }
+
+    private static string SilenceOf(Member host) => host switch
+    {
+        { Status: not MemberStatus.Alive } => "is unreachable",
+        _ when host.Admin == AdminPosition.None => "cannot be asked while its meshnet.admin.enabled is off",
+        _ => "did not respond",
+    };
 }

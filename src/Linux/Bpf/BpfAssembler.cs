@@ -13,6 +13,9 @@ internal sealed class BpfAssembler
 
     public void Store(BpfSize size, BpfRegister to, short offset, int value) => Add(0x62 | (byte)size, to, default, offset, value);
 
+    /// <summary>Adds a register to a 64-bit field, atomically.</summary>
+    public void AddTo(BpfRegister to, short offset, BpfRegister from) => Add(0xdb, to, from, offset, 0);
+
     public void Copy(BpfRegister to, BpfRegister from) => Add(0xbf, to, from, 0, 0);
 
     public void Set(BpfRegister to, int value) => Add(0xb7, to, default, 0, value);

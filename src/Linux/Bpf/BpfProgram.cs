@@ -3,7 +3,7 @@ using static MeshNet.Linux.Interop.BpfConstants;
 
 namespace MeshNet.Linux.Bpf;
 
-/// <summary>A loaded eBPF classifier, which the kernel can run on each packet of a link.</summary>
+/// <summary>A loaded eBPF classifier or socket filter, which the kernel can run on each packet of a link.</summary>
 internal sealed unsafe class BpfProgram : IDisposable
 {
     private const int MapsMax = 8;
@@ -34,7 +34,7 @@ internal sealed unsafe class BpfProgram : IDisposable
     /// <param name="name">At most 15 letters, digits or underscores.</param>
     /// <param name="instructions">From <see cref="BpfAssembler"/>.</param>
     /// <exception cref="SystemCallException">The verifier rejected the program, or this process may not load any.</exception>
-    public static BpfProgram Load(string name, ReadOnlySpan<ulong> instructions)
+    public static BpfProgram Load(string name, ReadOnlySpan<ulong> instructions, uint type = BPF_PROG_TYPE_SCHED_CLS)
     {
         // Some helpers are available to GPL-compatible programs only.
         fixed (byte* license = "GPL\0"u8)
@@ -42,7 +42,7 @@ internal sealed unsafe class BpfProgram : IDisposable
         {
             LoadAttributes attributes = new()
             {
-                Type = BPF_PROG_TYPE_SCHED_CLS,
+                Type = type,
                 InstructionCount = (uint)instructions.Length,
                 Instructions = (ulong)first,
                 License = (ulong)license,

@@ -43,6 +43,8 @@ internal sealed class Encapsulation(BpfAssembler code, FlowCacheLink link, int c
     public void HandToBridge(int vxlan)
     {
         Expect(code, Bits32, R6, LinkIndex, link.Port, "at the bridge");
+        code.Set(R0, HandedOver);
+        code.Store(Bits32, R6, TrafficControlIndex, R0);
         code.Set(R1, vxlan);
         Redirect(code, BpfFunction.Redirect, BPF_F_INGRESS);
         code.Mark("at the bridge");

@@ -33,8 +33,12 @@ internal static class FrameCode
     public const short PacketPriority = 32;
     public const short ArrivalLinkIndex = 36;
     public const short LinkIndex = 40;
+    public const short TrafficControlIndex = 44;
     public const short PacketHash = 68;
     public const short SegmentBytes = 176;
+
+    /// <summary>The <see cref="TrafficControlIndex"/> of a frame that arrives in its overlay again.</summary>
+    public const int HandedOver = 0x6d6e;
 
     /// <summary>TC_ACT_UNSPEC of linux/pkt_cls.h: continue with the next program, and after the last one with the network stack.</summary>
     public const int Continue = -1;

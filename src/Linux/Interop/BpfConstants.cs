@@ -18,6 +18,7 @@ internal static class BpfConstants
 
     public const uint BPF_MAP_TYPE_HASH = 1;
     public const uint BPF_MAP_TYPE_LRU_HASH = 9;
+    public const uint BPF_PROG_TYPE_SOCKET_FILTER = 1;
     public const uint BPF_PROG_TYPE_SCHED_CLS = 3;
 
     /// <summary>The tcx attach types, since Linux 6.6.</summary>

@@ -6,7 +6,15 @@ public sealed record GetPaths;
 /// <summary>This host's paths to the others.</summary>
 /// <param name="PublicAddress">Where members see this host's packets come from; null unless it is behind NAT.</param>
 /// <param name="Peers">Every other host of the replica.</param>
-public sealed record PathsStatus(Inbound Inbound, NatKind Nat, IPAddress? PublicAddress, ImmutableSortedDictionary<NodeId, PeerStatus> Peers);
+public sealed record PathsStatus(Inbound Inbound, NatKind Nat, IPAddress? PublicAddress, ImmutableSortedDictionary<NodeId, PeerStatus> Peers)
+{
+    /// <summary>The plain paths that drop probes. Only the answer to <see cref="GetPaths"/> has them.</summary>
+    public ValueArray<BlockedPath> Blocked { get; init; }
+}
+
+/// <param name="IsInbound">The peer's packets do not arrive here.</param>
+/// <param name="IsOutbound">This host's packets do not arrive there.</param>
+public sealed record BlockedPath(NodeId Peer, ProbePath Path, bool IsInbound, bool IsOutbound);
 
 /// <summary>The path of containers' packets to one host, as far as this host decides it.</summary>
 /// <param name="IsTunnelled">Inside WireGuard on every network.</param>

@@ -34,6 +34,9 @@ public readonly struct ContainerLabels : IEquatable<ContainerLabels>
     /// <summary>A host adds this label with its ports that lead to a container, as "8080/tcp,53/udp".</summary>
     public const string Published = "meshnet.published";
 
+    /// <summary>A host adds this label with the <see cref="PublishedRange"/>s of those ports.</summary>
+    public const string Mappings = "meshnet.mappings";
+
     /// <summary>
     /// A host adds this label, with the wrong key, for a container that a misspelt policy has closed.
     /// </summary>

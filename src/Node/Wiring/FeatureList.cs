@@ -16,6 +16,7 @@ using MeshNet.Features.Ingress;
 using MeshNet.Features.Paths;
 using MeshNet.Features.Policy;
 using MeshNet.Features.Services;
+using MeshNet.Features.Traffic;
 using MeshNet.Features.Transit;
 using MeshNet.Linux.Plans;
 using MeshNet.Linux.Reset;
@@ -51,6 +52,7 @@ public static class FeatureList
         ExposeFeature.Networks,
         ClientsFeature.Access,
         DriverFeature.Spoofing,
+        TrafficFeature.Rates,
         ImportFeature.Conversions,
     ];
 

@@ -45,6 +45,8 @@ public sealed class PathProber
 
     public PathsStatus Status => new PathSummaries(_context, _tunnels).Status(_links);
 
+    public IEnumerable<BlockedPath> Blocked => _plain.Blocked;
+
     /// <summary>Null while there is nothing to do.</summary>
     public TimeSpan? NextWakeUp => new[] { Gossip.NextWakeUp, _ports.NextDue, _nextTick }.Min();
 

@@ -180,7 +180,3 @@ internal sealed class PlainProbes(ProbeContext context)
     private void Add(PathEffect effect, PlainPath path, ulong id, PathStage stage) =>
         context.Add(effect with { Then = (path.Target.Peer, new PathAsk(id, stage, PaddingBytes: 0) { Path = path.Target.Path }) });
 }
-
-/// <param name="IsInbound">The peer's packets do not arrive here.</param>
-/// <param name="IsOutbound">This host's packets do not arrive there.</param>
-public sealed record BlockedPath(NodeId Peer, ProbePath Path, bool IsInbound, bool IsOutbound);

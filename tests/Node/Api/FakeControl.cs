@@ -18,6 +18,8 @@ using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Lifecycle.Procedures;
 using MeshNet.Protocol.Paths;
+using MeshNet.Protocol.Services;
+using MeshNet.Protocol.Traffic;
 
 namespace MeshNet.Node.Tests.Api;
 
@@ -25,7 +27,7 @@ namespace MeshNet.Node.Tests.Api;
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
         IImports,
-        IMeshEdges, IWebhookTest, IServiceControl,
+        IMeshEdges, IWebhookTest, IServiceControl, IMeshTraffic,
         IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
@@ -133,8 +135,13 @@ internal sealed class FakeControl
 
     public T Service<T>() => (T)(object)this;
 
+    public Task<TrafficReading> ReadTrafficAsync(TimeSpan countFor, CancellationToken cancellation) => Task.FromResult(
+        new TrafficReading(default, [new("c1", "web", new(9, 1), new(9, 2))], [new(new(2), "node2", new(9, 3))]));
+
     Task<ServiceRow[]> IServiceControl.ListAsync(CancellationToken cancellation) => Task.FromResult<ServiceRow[]>(
-        [new("shop/db", "shop", ["demo"], ["docker-node1"], 1, 2, ["5432/tcp"], ["5432/tcp"], "all")]);
+        Mesh is { } view
+            ? [.. from one in ServiceHealth.All(view) where one.Service is not null select ServiceRows.Of(one, view)]
+            : [new("shop/db", "shop", ["demo"], ["docker-node1"], 1, 2, ["5432/tcp"], ["5432/tcp"], "all")]);
 
     async Task<ServiceInspection[]> IServiceControl.InspectAsync(string name, CancellationToken cancellation)
     {

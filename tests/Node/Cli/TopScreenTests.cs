@@ -29,6 +29,8 @@ public sealed class TopScreenTests
         docker-node1   alive    2           2.5            1.0           0.0
         docker-node2   dead     11          -              -             -
 
+        traffic: being measured
+
         NETWORK   SUBNET        ENDPOINTS   STATE
         large     10.0.1.0/24   12          closing
         small     10.0.0.0/24   1           open
@@ -43,6 +45,31 @@ public sealed class TopScreenTests
         TopScreen.Lines(
             Sample(0, ("datagrams-sent", 10), ("streams-sent", 1), ("datagrams-received", 5)),
             Sample(2, ("datagrams-sent", 4), ("streams-sent", 2), ("datagrams-received", 7))));
+
+    [Fact]
+    public void The_busiest_containers_and_pairs_are_listed_with_what_is_unknown()
+    {
+        TrafficReport traffic = new(
+            [new("db", "docker-node1", 1_500_000, 20), new("web", "docker-node1", 20, 0)],
+            [new("docker-node3", "docker-node1", 1_499_000)],
+            ["the traffic of docker-node2 is unknown"]);
+
+        string screen = string.Join('\n', TopScreen.Lines(Sample(0), Sample(2) with { Traffic = traffic }, busiest: 1));
+
+        Assert.Contains(
+            """
+            CONTAINER   HOST           IN/s     OUT/s
+            db          docker-node1   1.5 MB   20 B
+            and 1 more, which 'meshnet top | cat' lists
+
+            FROM           TO             BYTES/s
+            docker-node3   docker-node1   1.5 MB
+
+            traffic: the traffic of docker-node2 is unknown
+            """,
+            screen,
+            StringComparison.Ordinal);
+    }
 
     [Fact]
     public void One_sample_has_no_rates()

@@ -15,6 +15,7 @@ using MeshNet.Actors.Identity;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
+using MeshNet.Actors.Traffic;
 using MeshNet.Actors.Transport;
 using MeshNet.Contracts;
 using MeshNet.Daemon.AdminCluster;
@@ -37,6 +38,7 @@ using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Lifecycle;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Traffic;
 
 namespace MeshNet.Node.Tests.Daemon;
 
@@ -307,6 +309,7 @@ internal sealed class NodeScript
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),
         GetPaths => new PathsStatus(Inbound.Open, NatKind.None, null, ImmutableSortedDictionary<NodeId, PeerStatus>.Empty),
+        GetTraffic => new TrafficReading(default, [new("c1", "web", new(1), new(2))], [new(new(2), "office", new(3))]),
         GetRoundTrips => new RoundTrips(ImmutableSortedDictionary<NodeId, TimeSpan>.Empty),
         GetEgressStatus => new EgressStatus([], LocalContainers.None, EgressSite.Empty, IsDryRun: false),
         GetConnectionHistory => new RecordedConnections([], DateTimeOffset.UnixEpoch),
