@@ -31,18 +31,17 @@ internal sealed record BridgeImport(Network Bridge, Interruption Interruption, i
             return [];
         }
 
-        Line[] flows = [.. Incident.EndDockersFlows(world.Running.Where(one => one.Host == Host))];
         Line isBridge = new(Host, $"sh -c '{Command} | grep \"becomes a mesh network\"'");
         return
         [
-            new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply"), .. flows])
+            new($"Import with {Interruption}", world, [.. Interrupted(world, "--apply")])
             {
                 Notices = Interruption == Interruption.KilledCommand
                     ? []
                     : [(Host, "import-failed")],
             },
-            new("Import", world, [new(Host, $"{Command} --apply"), .. flows]),
-            new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge, .. flows]),
+            new("Import", world, [new(Host, $"{Command} --apply")]),
+            new($"Undo with {Interruption}", world, [.. Interrupted(world, "--undo --apply"), isBridge]),
         ];
     }
 

@@ -106,6 +106,17 @@ public sealed class ConverterTests : IDisposable
         Assert.Equal(before, host.State);
     }
 
+    [Fact]
+    public async Task The_flows_from_a_published_UDP_port_are_deleted_before_its_container_starts()
+    {
+        ImmutableArray<HostPort> ports = [new("5060/udp", "", "5060", false), new("443/tcp", "", "443", false)];
+        FakeConversionHost host = WithBridge("172.18.0.0/16").Run("pbx", "", one => one with { Ports = ports });
+
+        await Apply(host);
+
+        Assert.Equal(["delete flows 5060", "start pbx"], host.Changes.TakeLast(2));
+    }
+
     [Theory]
     [MemberData(nameof(Scenes))]
     public async Task Repeating_a_finished_conversion_changes_nothing(string scene)

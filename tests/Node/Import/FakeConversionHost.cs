@@ -161,6 +161,8 @@ internal sealed class FakeConversionHost : IConversionHost
     public Task UnexposeAsync(string network, CancellationToken cancellation) =>
         Change("unexpose", () => Mesh = Mesh with { Networks = [Mesh.Networks[0] with { IsExposed = false }] });
 
+    public void DeleteUdpFlows(IReadOnlySet<ushort> ports) => Changes.Add($"delete flows {string.Join(' ', ports)}");
+
     public Task PauseAsync(TimeSpan time, CancellationToken cancellation)
     {
         Mirror();

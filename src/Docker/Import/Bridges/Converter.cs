@@ -93,6 +93,7 @@ public sealed class Converter(
 
         Reattachment work = new(host, Name, conversion.Moves, Note);
         await work.AttachAsync(bridge: null, cancellation);
+        DeleteStaleFlows();
         await work.StartAsync(refusals: null, cancellation);
         Note("comparing the host with what it was");
         LocalNetwork wanted = AsMesh(conversion.Plan.NewSubnets);
@@ -153,6 +154,7 @@ public sealed class Converter(
 
         Dictionary<string, string> refusals = [];
         refusal ??= await RefusalOfAsync(work.ReconnectDroppedAsync(cancellation));
+        DeleteStaleFlows();
         await work.StartAsync(refusals, cancellation);
         refusal ??= await RefusalOfAsync(work.ReconnectDroppedAsync(cancellation));
         if (isBridge && refusal is not null)
@@ -181,6 +183,31 @@ public sealed class Converter(
         }
 
         return found.Length > 0 ? $"The bridge is back, but {differences}" : null;
+    }
+
+    /// <summary>
+    /// A server that has called a peer from its published UDP port, as with SIP, has another address now. Docker keeps
+    /// that flow, which would lead the peer to the former address for as long as it sends.
+    /// </summary>
+    private void DeleteStaleFlows()
+    {
+        HashSet<ushort> ports =
+        [
+            .. from port in _record.Containers.SelectMany(container => container.Ports)
+               where port.Target.EndsWith("/udp", StringComparison.Ordinal) && port.Number.Length > 0
+               select ushort.Parse(port.Number, CultureInfo.InvariantCulture),
+        ];
+        try
+        {
+            if (ports.Count > 0)
+            {
+                host.DeleteUdpFlows(ports);
+            }
+        }
+        catch (IOException failure)
+        {
+            progress($"warning: UDP peers may still reach the containers' former addresses: {failure.Message}");
+        }
     }
 
     private LocalNetwork AsMesh(ImmutableArray<string> subnets) => _record.Bridge with

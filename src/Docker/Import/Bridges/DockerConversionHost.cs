@@ -2,6 +2,7 @@ using Docker.DotNet.Models;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
 using MeshNet.Docker.Engine;
+using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Docker.Import.Bridges;
@@ -89,6 +90,16 @@ public sealed class DockerConversionHost(EngineAdapter engine, DaemonClient daem
 
     public Task DisconnectAsync(string container, string network, CancellationToken cancellation) =>
         engine.DisconnectAsync(network, container, cancellation);
+
+    public void DeleteUdpFlows(IReadOnlySet<ushort> ports)
+    {
+        using NetworkNamespace host = NetworkNamespace.OpenCurrent();
+        using ConntrackOperations flows = ConntrackOperations.Open(host);
+        IEnumerable<ConntrackEntry> begun = flows.List(IsWanted, AddressFamily.Unspecified, FlowPorts.Source);
+        flows.Delete(begun.Where(flow => !flow.TranslatedSource.Equals(flow.Source)));
+
+        bool IsWanted(byte protocol, ushort port) => protocol == (byte)ProtocolType.Udp && ports.Contains(port);
+    }
 
     public Task<MeshUsage> ReadMeshAsync(CancellationToken cancellation) =>
         daemon.GetAsync("/meshnet/usage", ModelJson.Default.MeshUsage, cancellation);

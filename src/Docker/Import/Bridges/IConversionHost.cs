@@ -30,6 +30,10 @@ public interface IConversionHost
 
     Task DisconnectAsync(string container, string network, CancellationToken cancellation);
 
+    /// <summary>Makes the host's NAT forget the UDP flows that containers have begun from these ports.</summary>
+    /// <exception cref="IOException">The kernel refused.</exception>
+    void DeleteUdpFlows(IReadOnlySet<ushort> ports);
+
     Task<MeshUsage> ReadMeshAsync(CancellationToken cancellation);
 
     Task CreateMeshNetworkAsync(NetworkRequest network, CancellationToken cancellation);
