@@ -57,13 +57,8 @@ public static class OutsideQuestion
                 : $"nothing leads from outside to that port of {name}, which has {Names(ways)}";
         }
 
-        OutsideRules? rules = OutsideRules.Of(called.Record.Allow);
-        bool hasPorts = ways.Any(way => way.Rules == rules);
-        if (rules is null || !hasPorts || rules.Find(client, port.Protocol, port.First) is not null)
-        {
-            return $"on a routed network, {name} accepts outsiders only by a rule with from:*";
-        }
-
+        // Without an address in the label, only a routed network's policy refuses outsiders.
+        OutsideRules rules = ways.Select(way => way.Rules).OfType<OutsideRules>().First();
         AllowRule[] allowing = [.. AllowAddress.Written(called.Record.Allow), AllowRule.Of($"{client}", port)];
         string label = ShellCommand.Quoted($"{AllowLabel.Name}={string.Join(", ", allowing)}");
         return $"from outside the mesh, {name} accepts {(rules.Rules.IsEmpty ? "" : "only ")}{rules}. "

@@ -30,7 +30,7 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
         {
             bool isOpen = new NetworkPolicy(network).Of(endpoint) is null;
             OutsideRules forAnybody = new([.. (record.Allow ?? []).Where(rule => rule.From.Length == 0)]);
-            yield return new($"its address on network {network.Record.Name}", isOpen ? null : forAnybody);
+            yield return new($"its address on network {network.Record.Name}", isOpen ? null : rules ?? forAnybody);
         }
     }
 

@@ -47,11 +47,6 @@ internal sealed class InboundFilters(RoutingNetlink host, Func<string, NetworkNa
             .. plan.Filtered.Where(one => one.Routes is not null).Select(one => one.Link.Index),
         ];
         int[] others = [.. LinksOf(tables).Union(_written.Keys).Except(wanted.Select(one => one.Link.Index))];
-        foreach (int link in others.Where(link => open.Contains(link) || host.Links.Find(link) is null))
-        {
-            Remove(link);
-        }
-
         foreach (GuardedLink guarded in wanted)
         {
             int link = guarded.Link.Index;
@@ -62,6 +57,12 @@ internal sealed class InboundFilters(RoutingNetlink host, Func<string, NetworkNa
             {
                 Ensure(guarded, isPresent, plan.Settings.IsDryRun, result);
             }
+        }
+
+        // Last, because an ended link's table guards the ports of a container that has restarted without the daemon.
+        foreach (int link in others.Where(link => open.Contains(link) || host.Links.Find(link) is null))
+        {
+            Remove(link);
         }
     }
 

@@ -1,6 +1,7 @@
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.OverlayRules;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
 
@@ -31,7 +32,7 @@ internal sealed class InboundGates(NetworkNamespace host, Func<string, NetworkNa
             drop
         }
         chain clients {
-            {{string.Join('\n', rules.Rules.Select(rule => $"{InboundRules.Match(rule)} accept"))}}
+            {{string.Join('\n', rules.Rules.Select(rule => $"{OutsiderRules.Match(rule)} accept"))}}
             goto replies
         }
         chain prerouting {

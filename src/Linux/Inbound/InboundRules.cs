@@ -1,4 +1,5 @@
 using MeshNet.Linux.Nftables;
+using MeshNet.Linux.OverlayRules;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Policy;
@@ -48,7 +49,7 @@ internal sealed class InboundRules(GuardedLink guarded, int bridge, bool isDryRu
         }
         {{Forwarded}}
         {{FromHost}}
-        {{AtDockersProxy}}
+        {{AtPublishedPorts}}
         chain replies {
             type filter hook postrouting priority filter; policy accept;
             oif != {{bridge}} accept
@@ -108,15 +109,18 @@ internal sealed class InboundRules(GuardedLink guarded, int bridge, bool isDryRu
         """;
 
     /// <summary>The ports that admit the same clients share a chain, as those of a range usually do.</summary>
-    private string AtDockersProxy
+    private string AtPublishedPorts
     {
         get
         {
             IGrouping<ValueArray<AllowRule>, PublishedPort>[] groups =
                 [.. (guarded.Published ?? []).GroupBy(SendersAt)];
             IEnumerable<string> chains = groups.Select((group, number) => $$"""
-                chain published_{{number}} {
+                chain senders_{{number}} {
                     {{Lines(group.Key.Select(sender => $"{Match(sender)} accept"))}}
+                }
+                chain published_{{number}} {
+                    jump senders_{{number}}
                     jump count_refusal
                     {{(isDryRun ? "" : "drop")}}
                 }
@@ -129,18 +133,12 @@ internal sealed class InboundRules(GuardedLink guarded, int bridge, bool isDryRu
                     type filter hook input priority filter; policy accept;
                     {{Lines(jumps)}}
                 }
+                {{(guarded.Link.HasNeighbours && !isDryRun ? AfterDockersDnat(groups) : "")}}
                 """;
         }
     }
 
-    /// <summary>The nftables expressions for a rule's sender and ports.</summary>
-    public static string Match(AllowRule rule)
-    {
-        string source = AllowAddress.Parse(rule.From) is { } subnet
-            ? $"{TransitAddresses.For(subnet.BaseAddress).Keyword} saddr {subnet} "
-            : "";
-        return rule.Protocol.Length == 0 ? source : $"{source}{rule.Protocol} dport {rule.Ports.Numbers}";
-    }
+    private static string Match(AllowRule rule) => OutsiderRules.Match(rule);
 
     private static string Lines(IEnumerable<string> lines) => string.Join('\n', lines);
 
@@ -154,6 +152,33 @@ internal sealed class InboundRules(GuardedLink guarded, int bridge, bool isDryRu
         group port.HostPort by (port.Protocol, Address: port.IsOnAll ? null : port.HostAddress) into same
         let place = same.Key.Address is { } address ? To(address) : ""
         select $"{place} {same.Key.Protocol} dport {{ {string.Join(", ", same.Distinct())} }}";
+
+    private static IEnumerable<string> ToOriginalPorts(IEnumerable<PublishedPort> ports) =>
+        from port in ports
+        group port.HostPort by (port.Protocol, Address: port.IsOnAll ? null : port.HostAddress) into same
+        let place = same.Key.Address is { } address ? $"ct original {To(address)}" : ""
+        let numbers = string.Join(", ", same.Distinct())
+        select $"{place} meta l4proto {same.Key.Protocol} ct original proto-dst {{ {numbers} }}";
+
+    /// <summary>
+    /// Docker restarts a container of its own bridge also while the daemon is down, with a link that has no rules.
+    /// This table outlives the former link, and keeps the host's ports closed to others until the daemon is back.
+    /// </summary>
+    private string AfterDockersDnat(IEnumerable<IEnumerable<PublishedPort>> groups)
+    {
+        IEnumerable<string> rules = groups.SelectMany((group, number) =>
+            ToOriginalPorts(group).Select(match => $"{match} jump senders_{number}\n{match} drop"));
+        return $$"""
+            chain translated {
+                {{Lines(rules)}}
+            }
+            chain restarted {
+                type filter hook forward priority {{HookPriority.InboundPorts}}; policy accept;
+                ct state related accept
+                oif {{bridge}} iif != {{bridge}} ct status dnat ct direction original goto translated
+            }
+            """;
+    }
 
     private string ToContainer(string verdict) => Lines(guarded.Addresses.Select(own => $"{To(own)} {verdict}"));
 

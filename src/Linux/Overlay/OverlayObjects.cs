@@ -48,6 +48,11 @@ public static class OverlayObjects
             UnderlayRules.Strangers,
             UnderlayRules.Containers).Required() with { Name = $"inet {UnderlayRules.TablePrefix}*" },
         Table(KernelPlace.Network, PolicyRules.Table, "network policy", PolicyRules.Body("drop")),
+        Table(
+            KernelPlace.Network,
+            OutsiderRules.Table,
+            "allow rules with addresses on a routed network",
+            OutsiderRules.Body([], [OutsiderRules.Admit("sample", new(s_mac, "tcp", 80) { Source = "192.0.2.0/24" })])),
         Table(KernelPlace.Network, MulticastRules.Table, "multicast", MulticastRules.Body, MulticastRules.Limited),
         Table(KernelPlace.Network, DirectRules.HiddenTable, "direct networks", DirectRules.HiddenBody),
         Direct("netdev", DirectRules.Body((TableSample.InnerLink, 1), (TableSample.OuterLink, 1), s_mac)),

@@ -65,6 +65,7 @@ internal static class PolicyRules
             frag frag-off != 0 accept
             oifname . ether saddr . meta l4proto . th sport . th dport @{{Asked}} accept
             oifname . ether saddr @{{Peers}} goto admit
+            meta mark {{FirewallMark.AdmittedOutsider}} goto admit
             {{string.Concat(PortBlocks.Sizes.Select(PortLookups))}}
             oifname @{{Unrestricted}} goto admit
             goto refuse
@@ -97,7 +98,7 @@ internal static class PolicyRules
             yield return (Watched, endpoint.Name);
         }
 
-        foreach (AllowEntry entry in endpoint.AllowEntries ?? [])
+        foreach (AllowEntry entry in (endpoint.AllowEntries ?? []).Where(entry => entry.Source is null))
         {
             if (entry.Protocol.Length == 0)
             {

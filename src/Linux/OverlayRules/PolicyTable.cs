@@ -40,7 +40,14 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
 
         UnplannedPorts unknown = new(plan, links);
         _isAbsent = present is null && wanted[PolicyRules.Closed].IsEmpty;
-        return _isAbsent ? null : table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element));
+        if (_isAbsent)
+        {
+            return null;
+        }
+
+        string? outsiders = EnsureOutsiders(plan);
+        return table.Ensure(present, wanted, (set, element) => IsInherited(set, element) || unknown.Keep(set, element))
+            ?? outsiders;
     }
 
     /// <summary>The plan, with endpoints that <see cref="Ensure"/> has not opened yet marked as closed, so that the fast path cannot bypass their rules.</summary>
@@ -89,6 +96,20 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
             one.Key.Length == 24 ? "ping" : one.What,
             one.Packets,
             one.Age);
+    }
+
+    /// <summary>An inherited table stays while it may have rules for a container that the plan lacks.</summary>
+    private string? EnsureOutsiders(OverlayPlan plan)
+    {
+        bool isIncomplete = _inherited?[PolicyRules.Closed].IsEmpty == false;
+        if (!plan.IsRouted || (isIncomplete && NftablesTable.Exists(OutsiderRules.Table, hidden)))
+        {
+            return null;
+        }
+
+        string? body = OutsiderRules.Body(plan);
+        NftablesTable table = new(OutsiderRules.Table, [], body ?? "", hidden);
+        return body is null ? table.Delete() : table.Ensure();
     }
 
     private bool IsInherited(string set, string element) => _inherited?[set].Contains(element) == true;

@@ -80,10 +80,14 @@ public readonly record struct AllowEntry(MacAddress From, string Protocol, ushor
     /// <summary>How many ports follow <see cref="Port"/> in a range; 0 for a single port.</summary>
     public ushort Further { get; init; }
 
+    /// <summary>An address or subnet behind <see cref="From"/>, which is then a routed network's gateway.</summary>
+    public string? Source { get; init; }
+
     public PortRange Ports => new(Protocol, Port, (ushort)(Port + Further));
 
     public int CompareTo(AllowEntry other) => From.CompareTo(other.From) is not 0 and var from ? from
         : string.CompareOrdinal(Protocol, other.Protocol) is not 0 and var protocol ? protocol
+        : string.CompareOrdinal(Source, other.Source) is not 0 and var source ? source
         : (Port, Further).CompareTo((other.Port, other.Further));
 
     public static bool operator <(AllowEntry left, AllowEntry right) => left.CompareTo(right) < 0;

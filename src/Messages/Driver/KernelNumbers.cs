@@ -88,6 +88,9 @@ public static class HookPriority
     /// <summary>A container's allow rules see what the operator's rules pass, with its true addresses.</summary>
     public const string InboundRules = "2";
 
+    /// <summary>A stranger at a container's published port is dropped once those rules have counted it.</summary>
+    public const string InboundPorts = "3";
+
     /// <summary>firewalld checks the IPv6 reverse path at 10.</summary>
     public const string BeforeFirewalld = "9";
 
@@ -166,6 +169,9 @@ public static class FirewallMark
 
     /// <summary>In a container: a DNS query that MeshNet forwards, which must not be redirected back to it.</summary>
     public const int ForwardedQuery = 53;
+
+    /// <summary>In an overlay: a rule with an address admits this outsider. A veth clears the mark.</summary>
+    public const int AdmittedOutsider = 2;
 
     /// <summary>The flow cache has encapsulated the packet. A normal send through a veth clears the mark.</summary>
     public const int Encapsulated = 1;

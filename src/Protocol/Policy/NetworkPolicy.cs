@@ -1,3 +1,4 @@
+using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Services;
 
 namespace MeshNet.Protocol.Policy;
@@ -54,7 +55,7 @@ public sealed class NetworkPolicy
     public ImmutableArray<AllowEntry>? Of(EndpointView? endpoint) => endpoint?.Record.Allow switch
     {
         { } rules when rules.Contains(AllowRule.Everything) => null,
-        { } rules => [.. ForContainers(rules).SelectMany(rule => AllowEntries(rule, endpoint)).Distinct().Order()],
+        { } rules => [.. AllowAddress.Written(rules).SelectMany(rule => EntriesOf(rule, endpoint)).Distinct().Order()],
         null when FollowsEgressLists(endpoint) => [.. EntriesOfHost(endpoint!).Distinct().Order()],
         null => _icc ? null : [],
     };
@@ -122,6 +123,20 @@ public sealed class NetworkPolicy
         from sender in _network.Endpoints.Values
         from rule in _hosts.Value!.Between(sender, host)
         select new AllowEntry(sender.Mac, rule.Protocol, rule.Port) { Further = rule.Further };
+
+    /// <summary>Outsiders reach an address only on a routed network, and all of them have its gateway's MAC.</summary>
+    private IEnumerable<AllowEntry> EntriesOf(AllowRule rule, EndpointView receiver)
+    {
+        if (!AllowAddress.IsIn(rule))
+        {
+            return AllowEntries(rule, receiver);
+        }
+
+        MacAddress gateway = DerivedMac.Of(_network.Id, _network.Record.Gateway);
+        return _network.Record.DriverOptions.IsRouted && receiver.IsContainer
+            ? [new(gateway, rule.Protocol, rule.Port) { Further = rule.Further, Source = rule.From }]
+            : [];
+    }
 
     private IEnumerable<AllowEntry> AllowEntries(AllowRule rule, EndpointView receiver) => rule.From.Length == 0
         ? [new(MacAddress.Zero, rule.Protocol, rule.Port) { Further = rule.Further }]

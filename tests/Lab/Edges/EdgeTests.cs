@@ -42,6 +42,38 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         }
     }
 
+    [Fact]
+    public async Task A_rule_with_an_address_admits_only_that_visitor_also_without_the_daemon()
+    {
+        const string Stranger = "203.0.113.77";
+        await AddEdge();
+        _ = (await Nat.Lab.Outside("ip", "address", "replace", $"{Stranger}/24", "dev", "eth0")).Output;
+        int active = await ActiveHost();
+        int[] hosts = [active, Home.Last(other => other != active)];
+        foreach (int host in hosts)
+        {
+            await Serve(host, $"admin{host}", $"ingress=900{host}:80@cloud", $"allow=from:{Outside} tcp/80");
+            await Serve(host, $"shop{host}", $"ingress=901{host}:80@cloud");
+            await Task.WhenAll(Serves(9000 + host, $"admin{host}"), Serves(9010 + host, $"shop{host}"));
+        }
+
+        await Task.WhenAll(hosts.Select(OnlyTheShopAnswersTheStranger));
+        await Says(hosts[1], "policy ls", $"tcp/80 from {Stranger}");
+
+        await KillDaemon(hosts[1]);
+        await Serves(9000 + hosts[1], $"admin{hosts[1]}");
+        await OnlyTheShopAnswersTheStranger(hosts[1]);
+
+        async Task OnlyTheShopAnswersTheStranger(int host)
+        {
+            Assert.Equal($"shop{host}", (await AsStranger(9010 + host)).Output);
+            Assert.False((await AsStranger(9000 + host)).Ok);
+        }
+
+        Task<CommandResult> AsStranger(int port) =>
+            Nat.Lab.Outside("curl", "-sS", "-m", "2", "--interface", Stranger, $"http://{Server.Address}:{port}/");
+    }
+
     [LongFact]
     public async Task The_server_keeps_its_own_ports_and_trace_says_so()
     {

@@ -19,7 +19,7 @@ public sealed class OutsideRulesTests(OutsideRulesTests.Hosts hosts)
     public async Task Every_way_in_admits_only_the_listed_clients_also_without_the_daemon_and_after_a_flush()
     {
         await AddClients();
-        Afterwards(() => Shell(1, "docker rm -f two one labelled bridged shop both; docker network rm pods"));
+        Afterwards(() => Shell(1, "docker rm -f two one labelled bridged shop both again; docker network rm pods"));
         await Nat.CreateNetwork(1, "single", "-o", "single-interface=true");
         await Shell(1, $"""
             docker run -d --name two --network {NatLab.Network} -p 8001:80 {Allow} {Serve}
@@ -32,6 +32,7 @@ public sealed class OutsideRulesTests(OutsideRulesTests.Hosts hosts)
             docker create --name both --network pods -p 8006:80 {Allow} {Serve}
             docker network connect {NatLab.Network} both
             docker start both
+            docker run -d --name again -p 8007:80 {Allow} {Serve}
             """);
         string[] ipv4 = [.. Enumerable.Range(8001, 6).Select(port => $"192.0.2.10:{port}"), "192.0.2.11:8005"];
         string[] ipv6 = [.. ((string[])["10]:8001", "10]:8002", "10]:8004", "10]:8005", "11]:8005"]).Select(Ipv6)];
@@ -39,7 +40,7 @@ public sealed class OutsideRulesTests(OutsideRulesTests.Hosts hosts)
         await Task.WhenAll([.. ipv4.Select(at => Opens(Friend, at)), .. ipv6.Select(at => Opens(Friend6, at))]);
         Assert.Empty(await Open(Stranger, ipv4));
         Assert.Empty(await Open(Stranger6, ipv6));
-        await Shell(1, "for port in $(seq 8001 8006); do curl -sSf -m 5 127.0.0.1:$port/hostname; done");
+        await Shell(1, "for port in $(seq 8001 8007); do curl -sSf -m 5 127.0.0.1:$port/hostname; done");
         await Shell(2, "curl -sSf -m 5 127.0.0.1:8005/hostname; curl -sSf -m 5 192.0.2.11:8005/hostname");
         await Shell(1, "for name in two one labelled bridged; do docker exec $name curl -sS -m 5 203.0.113.10; done");
         await Shell(1, "docker run --rm --network pods lab curl -sSf -m 5 both/hostname");
@@ -53,11 +54,44 @@ public sealed class OutsideRulesTests(OutsideRulesTests.Hosts hosts)
         Afterwards(() => Shell(1, "iptables-restore </run/saved"));
         Assert.Equal(ipv4, await Open(Friend, ipv4));
         Assert.Empty(await Open(Stranger, ipv4));
+        await Shell(1, "docker restart -t 0 again");
+        await Opens(Friend, "192.0.2.10:8007");
+        Assert.Empty(await Open(Stranger, ["192.0.2.10:8007"]));
+        Assert.Empty(await Open(Stranger6, [Ipv6("10]:8007")]));
         await Shell(1, "iptables-save >/run/saved; nft flush ruleset; iptables-restore </run/saved");
         Assert.Empty(await Open(Stranger, ipv4));
         Assert.Empty(await Open(Stranger6, ipv6));
 
         static string Ipv6(string end) => $"[2001:db8:205::{end}";
+    }
+
+    [Fact]
+    public async Task A_containers_own_address_on_a_macvlan_or_a_routed_network_admits_only_the_listed_clients()
+    {
+        const string Subnet = "10.78.0.0/24";
+        await AddClients();
+        Afterwards(() => Shell(1, "docker rm -f lan routed; docker network rm lan office"));
+        Afterwards(() => Nat.Lab.Router("ip", "route", "delete", Subnet));
+        await Nat.CreateNetwork(1, "office", "-o", "mode=routed", "--subnet", Subnet);
+        _ = (await Nat.Lab.Router("ip", "route", "replace", Subnet, "via", Nat[1].Address)).Output;
+        await Shell(1, $"""
+            docker network create -d macvlan -o parent=eth0 --subnet 192.0.2.0/24 \
+              --gateway {Nat.Lab.SwitchAddress(1)} lan
+            docker run -d --name lan --network lan --ip 192.0.2.99 {Allow} {Serve}
+            docker run -d --name routed --network office --ip 10.78.0.99 {Allow} {Serve}
+            """);
+        string[] targets = ["192.0.2.99", "10.78.0.99"];
+
+        await Task.WhenAll(targets.Select(at => Opens(Friend, at)));
+        Assert.Empty(await Open(Stranger, targets));
+        Assert.False((await Nat.Lab.Outside("ping", "-c", "1", "-W", "1", "-I", Friend, targets[1])).Ok);
+        await Shell(1, "for name in lan routed; do docker exec $name curl -sS -m 5 203.0.113.10; done");
+        Assert.Contains("may connect", await Shell(2, $"meshnet policy explain {Friend} routed 80"));
+        (await Nat[2].MeshNet("trace", Stranger, "routed:80")).Complains($"denies 80/tcp from {Stranger}");
+
+        await KillDaemon(1);
+        Assert.Equal(targets, await Open(Friend, targets));
+        Assert.Empty(await Open(Stranger, targets));
     }
 
     [Fact]
