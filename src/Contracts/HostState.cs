@@ -26,7 +26,7 @@ public static class HostState
     /// <summary>It is a clone, or its store is an old copy. It must rejoin as a new host.</summary>
     public const string Quarantined = "quarantined";
 
-    /// <summary>Another host has removed it. Join again, then restart its containers.</summary>
+    /// <summary>Another host has removed it. Join again with a token.</summary>
     public const string Removed = "removed";
 
     /// <summary>Part of the daemon is stuck. Read the log, then restart the daemon.</summary>

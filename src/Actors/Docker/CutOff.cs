@@ -14,8 +14,8 @@ internal sealed class CutOff
     public ImmutableArray<CutOffContainer> Found { get; private set; } = [];
 
     /// <summary>One per container and network.</summary>
-    public IEnumerable<Problem> Problems =>
-        Found.Select(one => DockerProblems.CutOff.Raise(one.Name, (container: one.Name, network: one.Network)));
+    public IEnumerable<Problem> ProblemsAt(RejoinStage? stage) =>
+        Found.Select(one => DockerProblems.CutOffAt(stage).Raise(one.Name, (one.Name, one.Network)));
 
     /// <summary>Whether any of these containers is cut off.</summary>
     public bool Has(ImmutableSortedSet<string> containers) => !_containers.Intersect(containers).IsEmpty;

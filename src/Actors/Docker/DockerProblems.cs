@@ -78,14 +78,24 @@ public static class DockerProblems
     public static readonly ProblemType<(string container, string network)> CutOff = new(
         "container-cut-off",
         Severity.Critical,
-        "container {container} is cut off from network {network}, because this host has rejoined the mesh, "
-            + "or its state database was lost or restored. Unless you have just run 'meshnet rejoin', it needs a "
-            + "restart",
+        "container {container} is cut off from network {network}, because this host has joined the mesh under a new "
+            + "id, or its state database was lost or restored",
         Remedy.Fix("docker restart {container}"))
     {
-        Help = "After `meshnet rejoin`, the daemon connects such containers again by itself, one at a time. "
-            + "Otherwise only a restart gives the container a new interface.",
+        Help = "A restart gives the container a new interface. On a restored host, the daemon connects such "
+            + "containers again by itself, one at a time, and the message says so.",
     };
+
+    public static readonly ProblemType<(string container, string network)> CutOffUntilRejoin = new(
+        CutOff,
+        "container {container} is cut off from network {network}, because its address belongs to this host's former id",
+        Remedy.Steps("if it has a fixed address or MAC, it is connected again after 'meshnet rejoin', and otherwise "
+            + "in a few seconds. Do not restart it"));
+
+    public static readonly ProblemType<(string container, string network)> CutOffUntilItsTurn = new(
+        CutOff,
+        "container {container} is being connected to network {network} again, after this host's rejoin",
+        Remedy.Steps("wait a few seconds. If this stays, restart the container"));
 
     public static readonly ProblemType<(string container, string network, string command)> NetworkLost = new(
         "container-network-lost",
@@ -173,5 +183,12 @@ public static class DockerProblems
         Help = "The network is still in use, as after `docker compose down` on one of several hosts. Nothing needs to "
             + "be done: it can be removed once nothing uses it.",
         KeepsOnlyLatest = true,
+    };
+
+    public static ProblemType<(string container, string network)> CutOffAt(RejoinStage? stage) => stage switch
+    {
+        RejoinStage.Pending => CutOffUntilRejoin,
+        RejoinStage.Finished => CutOffUntilItsTurn,
+        _ => CutOff,
     };
 }

@@ -284,6 +284,7 @@ internal sealed class NetworkActor : Reconciler<OverlayPlan>
             if (Record(_kernel.RemoveLink(_network, port)).Succeeded)
             {
                 _locals.Removed(port);
+                _unknownPorts = _unknownPorts.Remove(port);
             }
         }
     }

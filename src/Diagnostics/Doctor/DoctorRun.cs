@@ -24,7 +24,9 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         if (mesh.IsWhole || !mesh.Nodes.IsEmpty)
         {
             // Only the daemon knows what needs WireGuard.
-            all.Add(HostChecks.Encryption(host.Tunnel.FindError(), mesh.NeedsWireGuard, mesh.Nodes, mesh.EncryptedNetworks));
+            NodeRow[] present = [.. mesh.Nodes.Where(node => !IsFormerIdentity(node, mesh))];
+            string? error = host.Tunnel.FindError();
+            all.Add(HostChecks.Encryption(error, mesh.NeedsWireGuard, present, mesh.EncryptedNetworks));
         }
 
         // Without an open host, other sites look dead whatever their state, and the daemon's problem says so.

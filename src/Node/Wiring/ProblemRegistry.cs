@@ -74,12 +74,13 @@ public static class ProblemRegistry
         // The former id has the host's name.
         new(MeshProblems.RejoinPending, [MemberProblems.Unreachable]) { IsPerSubject = true },
         new(MeshProblems.PeerRejoinPending, [MemberProblems.Unreachable]) { IsPerSubject = true },
-        // The rejoin frees the addresses and names for which these wait.
-        new(MeshProblems.RejoinPending, [DockerProblems.CutOff, DriverProblems.UnknownLink]),
+        // The link is that of a container which waits for the rejoin.
+        new(MeshProblems.RejoinPending, [DriverProblems.UnknownLink]),
         new(MeshProblems.Removed, [DockerProblems.CutOff, DriverProblems.UnknownLink, DriverProblems.InterfaceMissing]),
         // The link is that of the container, which the cause names.
         new(DockerProblems.CutOff, [DriverProblems.UnknownLink]),
         new(DockerProblems.CutOff, [LabelProblems.IngressWithoutNetwork]) { IsPerSubject = true },
+        new(MeshProblems.Removed, [ContainerProblems.NotUpdated]),
         // A removed host no longer hears how these go on.
         new(MeshProblems.Removed, [EpochProblems.RemovalPending, KeyProblems.HostsAway]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut, KeyProblems.HostLockedOut]),

@@ -259,6 +259,12 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     private string Describe(RemovalTarget target, bool isReplacement)
     {
+        // Its addresses have passed to a later id, which waits for 'meshnet rejoin'.
+        if (isReplacement && context.FormerIds.Present.Any())
+        {
+            return $"this host's stored id {target.Node.ToShortString()} is removed";
+        }
+
         Removal removal = context.Epochs.Removals[target.Node];
         string successor = context.Table.NameOf(context.Epochs.SuccessorOf(removal));
         if (logs.IsSettled(target.Node))

@@ -47,7 +47,9 @@ public sealed class WithdrawalService(MeshContext context, EndpointService endpo
     {
         Reason =
             $"this host was removed from the mesh ({how}): its containers are cut off from the mesh's networks, and other hosts take "
-            + "over its addresses. To use it again, join it as a new host with 'meshnet join', then restart its containers";
+            + "over its addresses. That also happens to a backup from before a 'meshnet rejoin'. To come back, run "
+            + "'meshnet token' on a host of the mesh, and paste its 'meshnet join' line here. Then follow "
+            + "'meshnet status'";
         context.Outbox.Warn(Reason);
         endpoints.EndAll();
         _endedAt = context.Now;

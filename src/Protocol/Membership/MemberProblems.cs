@@ -60,7 +60,8 @@ public static class MemberProblems
         "host-cloned", Severity.Critical, "{reason}", Remedy.Inspect("meshnet node ls"))
     {
         MessageHasAdvice = true,
-        Help = "Two machines use one host id. Reset the copy, or switch it off. The host in quarantine may be the original. See "
+        Help = "Two machines use one host id. Run `meshnet rejoin --clone` on the copy, or switch it off. The problem "
+            + "ends a little later. The host in quarantine may be the original. See "
             + "/usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 

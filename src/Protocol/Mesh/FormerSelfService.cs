@@ -44,7 +44,7 @@ internal sealed class FormerSelfService(MeshContext context, MeshServices servic
         { IsClone: true } => null,
         _ when context.FormerIds.Present.ToArray() is [var first, ..] present =>
             (first.IsInPlace ? MeshProblems.RejoinPending : MeshProblems.RejoinElsewhere)
-                .Raise(Name, (host: Name, id: MeshProblems.Describe(present.Select(one => one.Id)))),
+                .Raise(Name, (host: Name, ids: MeshProblems.Describe(present.Select(one => one.Id)))),
         _ => MeshProblems.RejoinUnsettled.Raise(Name),
     };
 

@@ -17,11 +17,11 @@ public static class MeshProblems
             + "and how to rejoin. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType<(string host, string id)> RejoinPending = new(
+    public static readonly ProblemType<(string host, string ids)> RejoinPending = new(
         "rejoin-pending",
         Severity.Critical,
-        "{host} was restored or copied, and has joined under a new id. Its former id {id} still holds its fixed "
-            + "addresses, clients and exposed networks. If no other machine runs as that id, run 'meshnet rejoin' on "
+        "{host} was restored or copied, and has joined under a new id. Its fixed addresses, clients and exposed "
+            + "networks still belong to its former {ids}. If no other machine runs as {host}, run 'meshnet rejoin' on "
             + "{host}",
         Remedy.Fix("meshnet rejoin"))
     {
@@ -31,21 +31,21 @@ public static class MeshProblems
             + "/usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
-    public static readonly ProblemType<(string host, string id)> RejoinElsewhere = new(
+    public static readonly ProblemType<(string host, string ids)> RejoinElsewhere = new(
         RejoinPending,
-        "{host} was restored at another address or is a clone, and has joined under a new id. Its former id {id} "
-            + "keeps its containers' names, fixed addresses, clients, exposed networks and edges",
+        "{host} was restored at another address or is a clone, and has joined under a new id. Its containers' names, "
+            + "fixed addresses, clients, exposed networks and edges still belong to its former {ids}",
         Remedy.Steps("if the former host is off for good, run 'meshnet rejoin' on the new one. If it stays, run "
             + "'meshnet rejoin --clone' there"));
 
     /// <summary>As the other hosts show it, where the command would be wrong.</summary>
-    public static readonly ProblemType<(string host, string id)> PeerRejoinPending = RejoinPending with
+    public static readonly ProblemType<(string host, string ids)> PeerRejoinPending = RejoinPending with
     {
         Severity = Severity.Warning,
         Remedy = Remedy.Inspect("meshnet node ls"),
     };
 
-    private static readonly ProblemType<(string host, string id)> s_peerRejoinElsewhere =
+    private static readonly ProblemType<(string host, string ids)> s_peerRejoinElsewhere =
         RejoinElsewhere with { Severity = Severity.Warning };
 
     public static readonly ProblemType<NoValues> RejoinStarting = new(
@@ -74,7 +74,8 @@ public static class MeshProblems
         "host-removed", Severity.Critical, "{reason}", Remedy.Inspect("meshnet join --help"))
     {
         MessageHasAdvice = true,
-        Help = "This host was removed from the mesh. Join again, then restart its containers.",
+        Help = "A removal revokes the host's key, so it needs a token. A backup from before a `meshnet rejoin` has a "
+            + "removed id too. See /usr/share/doc/meshnet/docs/operations/recover.md.",
     };
 
     public static readonly ProblemType<NoValues> LeaveUnfinished = new(
@@ -129,12 +130,12 @@ public static class MeshProblems
         where ids.Any()
         let isInPlace = view.AttributeOf(host.Id, RejoinedHosts.InPlace).Length > 0
         let type = isInPlace ? PeerRejoinPending : s_peerRejoinElsewhere
-        select type.Raise(host.Name, (host: host.Name, id: Describe(ids)));
+        select type.Raise(host.Name, (host: host.Name, ids: Describe(ids)));
 
     /// <summary>A host's former ids, as its problem names them.</summary>
     internal static string Describe(IEnumerable<NodeId> former)
     {
         string[] ids = [.. former.Select(id => id.ToShortString())];
-        return ids.Length == 1 ? ids[0] : $"{ids[0]} (and {Printable.List([.. ids.Skip(1)])}, from other restores)";
+        return ids.Length == 1 ? $"id {ids[0]}" : $"ids {Printable.List(ids[..^1])} and {ids[^1]}";
     }
 }

@@ -217,7 +217,7 @@ public sealed class RemovalTests : IAsyncLifetime
         Assert.Contains("docker-node3", (await Node1.MeshNet("node", "ls")).Output);
         Assert.Contains("was removed", (await Node1.MeshNet("node", "rm", "docker-node3", "--force")).Output);
         await Eventually.Prints("node 3 says what to do", () => Node3.MeshNet("status"),
-            text => text.Contains("join it as a new host with 'meshnet join', then restart its containers", StringComparison.Ordinal));
+            text => text.Contains("run 'meshnet token' on a host of the mesh", StringComparison.Ordinal));
 
         System.Diagnostics.Stopwatch clock = System.Diagnostics.Stopwatch.StartNew();
         _ = (await Node3.Join()).Output;

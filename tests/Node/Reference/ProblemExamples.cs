@@ -20,7 +20,9 @@ internal static class ProblemExamples
         ["port-not-listening"] = "{db }does not listen on {5432/tcp}, but on {3306/tcp}",
         ["host-removed"] = "this host was removed from the mesh ({}by {docker-node1}): "
             + "its containers are cut off from the mesh's networks, and other hosts "
-            + "take over its addresses. To use it again, join it as a new host with 'meshnet join', then restart its containers",
+            + "take over its addresses. That also happens to a backup from before a 'meshnet rejoin'. To come back, "
+            + "run 'meshnet token' on a host of the mesh, and paste its 'meshnet join' line here. Then follow "
+            + "'meshnet status'",
         ["store-unwritable"] = "the disk under {/var/lib/meshnet} is full: nothing was written; free some space there, and the same command works again",
         ["host-cloned"] = "two machines use host id {c2775e10}: {192.168.205.12:7947} and {192.168.205.13:7947}; one is a clone of the other. A quarantine does not prove "
             + "which: it can hit the original. On the machine that you know to be the copy, run "

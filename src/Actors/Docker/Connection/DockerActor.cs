@@ -426,7 +426,7 @@ public sealed class DockerActor : WorkQueueActor
         }
     }
 
-    private void ReportProblems() => _problems.Report(_status.Error.Length > 0 ? [DockerProblems.Unreachable.Raise("", _status.Error)] : _cutOff.Problems);
+    private void ReportProblems() => _problems.Report(_status.Error.Length > 0 ? [DockerProblems.Unreachable.Raise("", _status.Error)] : _cutOff.ProblemsAt(_view?.Rejoin));
 
     private void OnNotice(Notice notice)
     {
