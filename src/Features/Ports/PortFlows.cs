@@ -46,6 +46,7 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
                 hasChanged(flow.Protocol, flow.SourcePort) && IsFromServer(flow, Table) && !IsFromServer(flow, table);
         }
 
+        DeleteUnanswered(table.AbandonedSince(Table));
         Table = table;
         _rechecks = changed.Any(claim => claim.Use == PortUse.Ingress) ? RechecksPerChange : _rechecks;
     }
@@ -145,6 +146,22 @@ internal sealed class PortFlows(GatewayHost host, PortTable inherited)
         }
 
         _withdrawn = [.. former.Claims.Except(Table.Claims).Where(claim => claim.Ports.Protocol == "udp")];
+    }
+
+    /// <summary>A client repeats its SYN, and that must not follow the first one to a dead host.</summary>
+    private void DeleteUnanswered(PortClaim[] abandoned)
+    {
+        if (abandoned.Length == 0)
+        {
+            return;
+        }
+
+        using ConntrackOperations flows = ConntrackOperations.Open(host.Namespace);
+        flows.Delete(
+            from flow in flows.List(IsPortOf(abandoned), AddressFamily.Unspecified)
+            where !flow.IsAnswered && !flow.Responder.Equals(flow.Destination)
+            where abandoned.Any(one => one.Ports.Contains("tcp", flow.Port) && one.Responders.Contains(flow.Responder))
+            select flow);
     }
 
     /// <summary>

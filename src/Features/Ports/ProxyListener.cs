@@ -18,6 +18,9 @@ internal sealed class ProxyListener : IDisposable
 {
     private const int Backlog = 128;
 
+    /// <summary>Allows for a lost SYN, which is retransmitted after a second.</summary>
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2.5);
+
     private readonly NetworkNamespace _host;
     private readonly Socket _socket;
     private readonly ushort _port;
@@ -196,30 +199,33 @@ internal sealed class ProxyListener : IDisposable
         client.Dispose();
     }
 
-    /// <summary>Does what <see cref="RefusalRetry"/> does for DNAT. The result is null if no target answers.</summary>
+    /// <summary>Does what <see cref="ConnectionRetry"/> does for DNAT. Null if no target answers.</summary>
     private async Task<Socket?> ConnectAsync(Socket client)
     {
         bool mayRetry = _route.MayRetry;
-        Socket? server = await ConnectToAnyAsync(client);
-        for (int retry = 0; server is null && mayRetry && retry < RefusalRetry.RetriesMax; retry++)
+        Socket? server = await ConnectToAnyAsync(client, isFirstRound: true);
+        for (int retry = 0; server is null && mayRetry && retry < ConnectionRetry.RetriesMax; retry++)
         {
-            await Task.Delay(RefusalRetry.Interval);
-            server = await ConnectToAnyAsync(client);
+            await Task.Delay(ConnectionRetry.Interval);
+            server = await ConnectToAnyAsync(client, isFirstRound: false);
         }
 
         return server;
     }
 
     /// <summary>Connects to a random target, trying the others on failure; null if none is reachable.</summary>
-    private async Task<Socket?> ConnectToAnyAsync(Socket client)
+    /// <param name="isFirstRound">A slow target is then passed over, if there are others.</param>
+    private async Task<Socket?> ConnectToAnyAsync(Socket client, bool isFirstRound)
     {
         IPEndPoint source = (IPEndPoint)client.RemoteEndPoint!;
         ImmutableArray<IngressTarget> targets = FindTargets(source, ((IPEndPoint)client.LocalEndPoint!).Address);
         List<IngressTarget> left = [.. targets.SelectMany(target => Enumerable.Repeat(target, target.Members))];
+        bool isHurried = isFirstRound && targets.Length > 1 && _route.MayRetry;
+        TimeSpan timeout = isHurried ? ConnectionRetry.Interval : s_connectTimeout;
         while (left.Count > 0)
         {
             IngressTarget target = left[Random.Shared.Next(left.Count)];
-            if (await SocketRelay.ConnectAsync(_host, source.Address, target) is { } socket)
+            if (await SocketRelay.ConnectAsync(_host, source.Address, target, timeout) is { } socket)
             {
                 return socket;
             }

@@ -10,18 +10,16 @@ internal static class SocketRelay
 {
     private const int BufferBytes = 64 * 1024;
 
-    /// <summary>Allows for a lost SYN, which is retransmitted after a second.</summary>
-    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2.5);
-
     /// <returns>Null if the connection fails or times out.</returns>
-    public static async Task<Socket?> ConnectAsync(NetworkNamespace host, IPAddress client, IngressTarget target)
+    public static async Task<Socket?> ConnectAsync(
+        NetworkNamespace host, IPAddress client, IngressTarget target, TimeSpan timeout)
     {
         Socket? socket = null;
         try
         {
             socket = host.CreateSocket(target.Address.AddressFamily, SocketType.Stream);
             ProxySource.Choose(socket, client, target);
-            using CancellationTokenSource limit = new(s_connectTimeout);
+            using CancellationTokenSource limit = new(timeout);
             await socket.ConnectAsync(target.Address, target.Port, limit.Token);
             return socket;
         }

@@ -122,8 +122,9 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
             return;
         }
 
-        _table.Replace(rules);
+        // The table's timeout policy copies the namespace's other timeouts when it is written.
         KeepHalfClosedConnections();
+        _table.Replace(rules);
         DeleteStaleFlows(sandbox, addresses);
     }
 
@@ -182,11 +183,15 @@ public sealed class VirtualIpRules(NetworkNamespace sandbox, string path)
 
         """;
 
-    /// <inheritdoc cref="RefusalRetry.Body"/>
+    /// <inheritdoc cref="ConnectionRetry.Body"/>
     public static string Retries(ImmutableArray<VirtualIp> addresses)
     {
-        string listed = string.Join(", ", addresses.Where(one => one.MayRetry).Select(one => Ipv4.ToText(one.Address)));
-        return listed.Length == 0 ? "" : RefusalRetry.Body($"ct original ip daddr {{ {listed} }}");
+        VirtualIp[] shared = [.. addresses.Where(one => one.MayRetry)];
+        string listed = string.Join(", ", shared.Select(one => Ipv4.ToText(one.Address)));
+        string servers = string.Join(", ", shared.SelectMany(one => one.Containers).Distinct().Select(Ipv4.ToText));
+        return shared.Length == 0
+            ? ""
+            : ConnectionRetry.Body($"ct original ip daddr {{ {listed} }}", $"ip saddr {{ {servers} }}");
     }
 
     public static string Rule(VirtualIp address)

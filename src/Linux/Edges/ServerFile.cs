@@ -1,3 +1,4 @@
+using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Transit;
 using MeshNet.Protocol.Edges;
 
@@ -52,7 +53,7 @@ public static class ServerFile
 
         # Ports that no program here uses go to the active host. The hosts may connect only to the internet.
         {Load(Forwarding(edge))}
-
+        {(edge.Hosts.Length > 1 ? Retry() : "")}
         # The tunnel's traffic passes ufw and Docker.
         PostUp = {Iptables(edge, "iptables -w -C $rule 2>/dev/null || iptables -w -I $rule || true")}
         PostDown = {Iptables(edge, "iptables -w -D $rule || true")}
@@ -156,6 +157,19 @@ public static class ServerFile
                 $"dnat to {EdgeAddresses.Of(edge.Hosts[0])}",
             ]),
     ];
+
+    /// <summary>
+    /// A repeated SYN goes to the host that is active by then. A slow host's answer still finds an entry, since every
+    /// attempt has the same one. The server's kernel may lack the feature, so the command may fail.
+    /// </summary>
+    private static string Retry()
+    {
+        string chain = Chain(
+            "attempts",
+            $"type nat hook postrouting priority {HookPriority.ShortTimeout}",
+            "oifname \"%i\" meta l4proto tcp ct timeout set \"unanswered\"");
+        return $"PostUp = nft 'table {Table} {{ {ConnectionRetry.ShortTimeout}; {chain}; }}' || true\n";
+    }
 
     /// <summary>The hosts name their ports in packets with a TTL of 1: see <see cref="PortAnnouncements"/>.</summary>
     private static IEnumerable<string> LocalCallers(EdgeRecord edge) =>

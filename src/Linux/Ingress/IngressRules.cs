@@ -105,7 +105,7 @@ public static class IngressRules
         DeliveryRules delivery = new(routes, family);
         IEnumerable<string> uplinks = bridges.Uplinks;
         return $$"""
-            {{(routes.Any(route => route.MayRetry) ? RefusalRetry.Body($"ct label {IngressMark.RetryLabel}") : "")}}
+            {{(routes.Any(route => route.MayRetry) ? Retries(family) : "")}}
             {{string.Concat(routes.SelectMany(Targets))}}
             chain ports {
             {{string.Concat(open.Select(RangeRules.SkipTaken))}}
@@ -154,6 +154,9 @@ public static class IngressRules
 
             """;
     }
+
+    private static string Retries(TransitAddresses family) =>
+        ConnectionRetry.Body($"ct label {IngressMark.RetryLabel}", $"{family.Keyword} saddr {family.Hosts}");
 
     /// <summary>A container drops packets from an address of its own, so its calls to its own port are proxied.</summary>
     private static string OwnCalls(IngressRoute route, TransitAddresses family)

@@ -40,6 +40,9 @@ public static class HookPriority
     /// <summary>A reset is held back as soon as conntrack has acted on it.</summary>
     public const string Refusals = "-199";
 
+    /// <summary>A new connection gets its timeout before a source NAT ends the NAT chains.</summary>
+    public const string ShortTimeout = "-199";
+
     /// <summary>An egress list is applied once conntrack knows the direction, and before any DNAT.</summary>
     public const string EgressList = "-198";
 

@@ -53,6 +53,17 @@ public sealed class PortTable
             .Where(claim => claim.Use == PortUse.Published || claim.Ports.Protocol == "udp"),
     ];
 
+    /// <summary>The TCP claims of ingress in a former table, with only the responders that they have lost.</summary>
+    public PortClaim[] AbandonedSince(PortTable former) =>
+    [
+        .. from claim in former.Claims.Except(Claims)
+           where claim.Use != PortUse.Published && claim.Ports.Protocol == "tcp"
+           let kept = Claims.Where(one => one.Ports == claim.Ports).SelectMany(one => one.Responders)
+           let lost = claim with { Responders = [.. claim.Responders.Except(kept)] }
+           where !lost.Responders.IsEmpty
+           select lost,
+    ];
+
     /// <summary>Whether the owner of a flow's port has changed, and the flow does not lead to the new one.</summary>
     public bool IsStale(PortTable former, string protocol, IPAddress address, ushort port, IPAddress responder)
     {

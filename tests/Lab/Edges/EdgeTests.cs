@@ -203,7 +203,12 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
         using Socket client = await NamespaceSocket.OpenUdp(Nat.Lab.OutsideNamespace);
         await Heals("its set-up", Task.CompletedTask);
 
-        await Heals("a power cut", Nat.Run("crash", active));
+        await Nat.Run("crash", active);
+
+        // Its first SYN still goes to the dead host.
+        Task<CommandResult> visit = Nat.Lab.Outside("curl", "-sS", "-m", "40", $"http://{Server.Address}:443/");
+        await Heals("a power cut", Task.CompletedTask);
+        Assert.Equal("site", (await visit).Output);
         await Nat.Run("boot", active);
         await Shell(Nat[active], $"docker start c{active}");
         await Connects(active);
