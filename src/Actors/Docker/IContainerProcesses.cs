@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace MeshNet.Actors.Docker;
 
 /// <summary>Observes containers directly on the host, before the engine reports on them.</summary>
@@ -76,8 +78,9 @@ public interface IContainerProcesses
     bool HasPath(string path);
 
     /// <summary>Those of the TCP and UDP ports at which a process's network namespace serves other machines.</summary>
+    /// <param name="families">Only sockets that take clients of these count.</param>
     /// <returns>Null if the process has exited.</returns>
-    PortRange[]? FindListening(int process, PortRange[] ports);
+    PortRange[]? FindListening(int process, PortRange[] ports, AddressFamily[] families);
 }
 
 /// <summary>On the event stream, perhaps twice: the runtime is creating a container's process.</summary>

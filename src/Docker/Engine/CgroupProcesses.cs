@@ -81,6 +81,14 @@ public sealed partial class CgroupProcesses
             mount => Mount.FindIdOfData($"{directory}/root", mount.Destination) is { } id && onDisk.Contains(id));
     }
 
+    /// <summary>A process's first mount that is on a network file system.</summary>
+    public EngineMount? FindSharedData(int process, ImmutableArray<EngineMount> mounts)
+    {
+        string file = Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture), "mountinfo");
+        HashSet<string> shared = [.. Mount.Parse(Lines(file)).Where(one => one.IsShared).Select(one => one.Point)];
+        return mounts.FirstOrDefault(mount => shared.Contains(mount.Destination));
+    }
+
     /// <summary>Whether a container's process runs the container's program. Until then it is a fork of the runtime, which the kernel marks as such.</summary>
     public bool HasExecuted(int process) =>
         Lines(Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture), "stat")) is [.., var line]

@@ -71,9 +71,13 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
     public EngineMount? FindLocalData(int process, ImmutableArray<EngineMount> mounts) =>
         processes.FindLocalData(process, mounts);
 
+    /// <inheritdoc cref="CgroupProcesses.FindSharedData"/>
+    public EngineMount? FindSharedData(int process, ImmutableArray<EngineMount> mounts) =>
+        processes.FindSharedData(process, mounts);
+
     public bool HasPath(string path) => Path.Exists(path);
 
-    public PortRange[]? FindListening(int process, PortRange[] ports)
+    public PortRange[]? FindListening(int process, PortRange[] ports, AddressFamily[] families)
     {
         try
         {
@@ -90,7 +94,8 @@ public sealed class ContainerProcesses(CgroupProcesses processes, TimeSpan timeo
             return wanted.Where(range => servers.Any(server => range.Contains(wanted.Key, (ushort)server.Port)));
         }
 
-        static bool IsReachable(IPEndPoint socket) => !IPAddress.IsLoopback(socket.Address);
+        bool IsReachable(IPEndPoint socket) =>
+            families.Contains(socket.AddressFamily) && !IPAddress.IsLoopback(socket.Address);
     }
 
     public async Task<StartingProcess> HoldAsync(string containerId, CancellationToken cancellationToken)

@@ -26,7 +26,10 @@ public sealed record Mount(string Root, string Point, string Type)
     /// The file system is on this host's own disks. An unknown type counts, because taking local data for shared would
     /// split a client's writes in silence.
     /// </summary>
-    public bool IsOnDisk => !s_memoryTypes.Contains(Type) && !s_sharedTypes.Contains(Type);
+    public bool IsOnDisk => !s_memoryTypes.Contains(Type) && !IsShared;
+
+    /// <summary>It is a known network or cluster file system.</summary>
+    public bool IsShared => s_sharedTypes.Contains(Type);
 
     /// <summary>Leaves out lines of another form.</summary>
     public static IEnumerable<Mount> Parse(IEnumerable<string> lines)

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Actors.Docker;
 
 namespace MeshNet.Actors.Tests.Docker;
@@ -95,7 +96,7 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     /// <summary>The ports on which every container listens; null if sockets cannot be read.</summary>
     public int[]? Listening { get; set; }
 
-    public PortRange[]? FindListening(int process, PortRange[] ports) =>
+    public PortRange[]? FindListening(int process, PortRange[] ports, AddressFamily[] families) =>
         Listening is { } open ? [.. ports.Where(port => open.Contains(port.First))] : null;
 
     /// <summary>An event about something that happened a while ago, so no process changes.</summary>

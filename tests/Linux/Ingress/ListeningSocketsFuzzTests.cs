@@ -25,18 +25,19 @@ public sealed class ListeningSocketsFuzzTests
     }
 
     [Fact]
-    public void A_message_of_sock_diag_gives_its_listener_and_a_damaged_one_throws_nothing()
+    public void A_message_of_sock_diag_gives_its_listener_and_a_damaged_one_is_at_worst_refused()
     {
         byte[] sound = [2, 10, 0, 0, 0, 80, 0, 0, 172, 18, 0, 2, .. new byte[60]];
         Assert.Equal("172.18.0.2:80", $"{Read(sound)}");
         foreach (Random random in Fuzz.Rounds())
         {
-            Fuzz.Feed(Fuzz.Damage(random, sound), bytes => Read(bytes));
+            Fuzz.Feed(Fuzz.Damage(random, sound), bytes =>
+                Assert.True(Record.Exception(() => Read(bytes)) is null or InvalidDataException));
         }
     }
 
     private static IPEndPoint? Read(byte[] payload) =>
-        TcpSockets.TryRead(new(new() { Type = 20 }, payload), out TcpSocket? listener) ? listener.Own : null;
+        SocketDiagnostics.TryRead(new(new() { Type = 20 }, payload), out ListedSocket? found) ? found.Own : null;
 
     private static string Parse(byte[] text) =>
         string.Join(' ', ListeningSockets.Parse(Encoding.ASCII.GetString(text).Split('\n'), "tcp"));

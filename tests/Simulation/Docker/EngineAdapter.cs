@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Driver;
 
@@ -123,7 +124,7 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
 
     public bool HasPath(string path) => true;
 
-    public PortRange[]? FindListening(int process, PortRange[] ports) => null;
+    public PortRange[]? FindListening(int process, PortRange[] ports, AddressFamily[] families) => null;
 
     public Task<int> FindAsync(string containerId, CancellationToken cancellationToken) =>
         Answer(() => engine.Containers.TryGetValue(containerId, out Container? container) ? container.ProcessId : 0);

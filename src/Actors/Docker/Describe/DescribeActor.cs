@@ -37,7 +37,8 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         _mesh = mesh;
         _options = options;
         _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Describe);
-        _listening = new(processes, Timers, Context.System.Scheduler, HasReplica);
+        _listening = new(
+            one => ServerPorts.AreOpen(one, _view!, processes), Timers, Context.System.Scheduler, HasReplica);
         Receive<InspectedContainers>(OnInspected);
         Receive<ListenWatch.Due>(due => OnDue(due.Id));
         Receive<EngineEvent>(OnEvent);
@@ -262,8 +263,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         IEnumerable<string> aliases = details.Endpoints.SelectMany(endpoint => endpoint.Aliases);
         string[] names = [details.Name, .. aliases, .. details.Labels.Services(), .. request?.Aliases ?? []];
         ContainerLabels labels = LabelSelection.Of(details.Labels, _options.LabelPrefixes).Replicated;
-        string[] joined = [.. details.Endpoints.Select(endpoint => endpoint.NetworkName), .. request?.Networks ?? []];
-        return _view!.Networks.Values.Where(network => joined.Contains(network.Record.Name))
+        return ServerPorts.NetworksOf(details, _view!)
             .SelectMany(network => Replicas.With(network, names, labels))
             .Any(other => other.Record.ContainerId != details.Id);
     }

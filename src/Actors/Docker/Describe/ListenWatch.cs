@@ -1,15 +1,14 @@
-using MeshNet.Protocol.Ingress;
-
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Watches a container's sockets from its start until it listens, so that its replicas keep the requests meanwhile.
 /// The mesh hears of that only if it has replicas.
 /// </summary>
+/// <param name="listens">See <see cref="ServerPorts.AreOpen"/>.</param>
 /// <param name="timers">Of the owning actor, which calls <see cref="HasChanged"/> at each <see cref="Due"/>.</param>
 /// <param name="hasReplica">Whether another container can take a container's requests.</param>
 internal sealed class ListenWatch(
-    IContainerProcesses processes,
+    Func<EngineContainerDetails, bool?> listens,
     ITimerScheduler timers,
     ITimeProvider clock,
     Func<EngineContainerDetails, bool> hasReplica)
@@ -51,14 +50,14 @@ internal sealed class ListenWatch(
 
         TimeSpan age = clock.MonotonicClock - watch.Start;
         bool mayListen = age.TotalSeconds < WatchSecondsMax && container.Health != EndpointHealth.Healthy;
-        bool? listens = mayListen ? Listens(container) : null;
-        if (listens == false)
+        bool? isOpen = mayListen ? listens(container) : null;
+        if (isOpen == false)
         {
             long interval = Math.Clamp(age.Ticks / 10, s_intervalMin.Ticks, s_intervalMax.Ticks);
             timers.StartSingleTimer(new Due(container.Id), new Due(container.Id), TimeSpan.FromTicks(interval));
         }
 
-        EndpointHealth seen = listens switch
+        EndpointHealth seen = isOpen switch
         {
             true when hasReplica(container) => EndpointHealth.Listening,
             false when hasReplica(container) => EndpointHealth.NotListening,
@@ -80,30 +79,6 @@ internal sealed class ListenWatch(
         && start < clock.Now
             ? clock.Now - start
             : TimeSpan.Zero;
-
-    /// <summary>
-    /// A user asks for each ingress port, so all of them must be open. An image often exposes ports that it does not
-    /// use, and a server binds those of a range as needed, so of these one is enough.
-    /// </summary>
-    /// <returns>Null if it names no port, or its sockets cannot be read.</returns>
-    private bool? Listens(EngineContainerDetails container)
-    {
-        IEnumerable<PortRange> ingress = container.Labels.TryGetValue(EngineNames.IngressLabel, out string? label)
-            ? IngressLabel.Read(label).Ports.Select(port => port.ContainerPorts)
-            : [];
-        PortRange[] required = [.. ingress.Where(port => port.Count == 1 && IsVisible(port))];
-        PortRange[] ports = required.Length > 0
-            ? required
-            : [.. ExposedPorts.Gather(container.ExposedPorts).Concat(ingress).Where(IsVisible)];
-        if (ports.Length == 0 || processes.FindListening(container.ProcessId, ports) is not { } open)
-        {
-            return null;
-        }
-
-        return open.Length >= Math.Max(required.Length, 1);
-
-        static bool IsVisible(PortRange port) => port.Protocol is "tcp" or "udp";
-    }
 
     public sealed record Due(string Id);
 
