@@ -2,8 +2,11 @@
 groups:
   - name: meshnet
     rules:
+      # A host that has announced its shutdown has 15 minutes to come back.
       - alert: MeshNetDown
-        expr: up{job="meshnet"} == 0
+        expr: >
+          up{job="meshnet"} == 0 unless on (job)
+          count by (job) (up == 0) <= max by (job) (meshnet_hosts_drained{reason="shutdown"})
         for: 2m
         labels:
           severity: critical

@@ -78,8 +78,7 @@ copy_program() {
 # The daemon waits for the prefix's disk. The fallback does not, so that it can free dockerd if the disk stays away.
 adapt_to_prefix() {
   cp "$here/install.sh" "$prefix/lib/meshnet/"
-  sed -i "s|/usr/bin/meshnet|$prefix/bin/meshnet|" \
-    "$prefix/lib/systemd/system/meshnet.service" "$prefix/lib/systemd/system/meshnet-fallback.service"
+  sed -i "s|/usr/bin/meshnet|$prefix/bin/meshnet|" "$prefix"/lib/systemd/system/meshnet*.service
   sed -i "s|^\[Unit\]\$|&\nRequiresMountsFor=$prefix\nAssertFileIsExecutable=$prefix/bin/meshnet|" \
     "$prefix/lib/systemd/system/meshnet.service"
 }
@@ -91,7 +90,7 @@ link_prefix() {
   ln -sfT "$prefix/etc/meshnet" /etc/meshnet
   ln -sfT "$prefix/var/lib/meshnet" /var/lib/meshnet
   # Copies, because systemd reads its units before it mounts any disk.
-  for unit in meshnet.service meshnet.socket meshnet-fallback.service; do
+  for unit in meshnet.service meshnet.socket meshnet-fallback.service meshnet-drain.service; do
     { echo "$mark $prefix" && cat "$prefix/lib/systemd/system/$unit"; } >$units/$unit
   done
   # shellcheck disable=SC2016 # each login expands it

@@ -36,7 +36,8 @@ purge() {
 remove_files() (
   cd "$prefix"
   rm -rf lib/meshnet libexec/meshnet bin/meshnet lib/systemd/system/meshnet.service lib/systemd/system/meshnet.socket \
-    lib/systemd/system/meshnet-fallback.service share/doc/meshnet share/man/man8/meshnet.8.gz \
+    lib/systemd/system/meshnet-fallback.service lib/systemd/system/meshnet-drain.service \
+    share/doc/meshnet share/man/man8/meshnet.8.gz \
     share/bash-completion/completions/meshnet share/zsh/vendor-completions/_meshnet share/fish/vendor_completions.d/meshnet.fish
   # The empty directories of /usr and /usr/local are the system's.
   case $prefix in /usr | /usr/local) return ;; esac
@@ -66,11 +67,12 @@ prefix=${prefix:-/usr}
 
 if [ -d /run/systemd/system ] && { [ -e /usr/lib/systemd/system/meshnet.service ] || [ -n "$(prefix_of_units)" ]; }; then
   systemctl disable --quiet --now meshnet.socket meshnet.service
+  systemctl stop meshnet-drain.service
 fi
 if [ "${1:-}" = --purge ]; then purge; fi
 if [ -d "$prefix" ]; then remove_files; fi
 if [ -n "$(prefix_of_units)" ]; then
-  rm -f /etc/profile.d/meshnet.sh $units/meshnet.socket $units/meshnet-fallback.service $units/meshnet.service
+  rm -f /etc/profile.d/meshnet.sh $units/meshnet.socket $units/meshnet-fallback.service $units/meshnet-drain.service $units/meshnet.service
 fi
 if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
 echo "meshnet is removed"

@@ -56,7 +56,7 @@ fi
 %preun
 if [ "$1" = 0 ]; then
   if command -v systemctl >/dev/null; then systemctl disable --quiet meshnet.socket meshnet.service || true; fi
-  if [ -d /run/systemd/system ]; then systemctl stop meshnet.socket meshnet.service || true; fi
+  if [ -d /run/systemd/system ]; then systemctl stop meshnet-drain.service meshnet.socket meshnet.service || true; fi
 fi
 
 %postun

@@ -27,6 +27,10 @@ public sealed class CliContext
 
     public DaemonClient Connect(ParseResult parsed) => new(parsed.GetValue(Socket)!);
 
+    /// <summary>Where a command that takes a while says how far it is: not among its JSON.</summary>
+    public TextWriter Progress(ParseResult parsed) =>
+        parsed.GetValue(Json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output;
+
     /// <summary>Prints a value as JSON if that was asked for, else by <paramref name="print"/>.</summary>
     public void Show<T>(ParseResult parsed, T value, JsonTypeInfo<T> type, Action<TextWriter> print)
     {

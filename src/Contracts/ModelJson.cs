@@ -7,6 +7,8 @@ namespace MeshNet.Contracts;
 /// <summary>Source-generated serializers for the management API's responses: reflection is disabled in this program.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.Unspecified)]
 [JsonSerializable(typeof(StatusReport))]
+[JsonSerializable(typeof(DrainStatus))]
+[JsonSerializable(typeof(ReadinessRow))]
 [JsonSerializable(typeof(NodeRow[]))]
 [JsonSerializable(typeof(EpochRow))]
 [JsonSerializable(typeof(KeyStatus))]
@@ -88,6 +90,7 @@ public sealed partial class LineJson : JsonSerializerContext
 [JsonSerializable(typeof(EdgeRequest))]
 [JsonSerializable(typeof(EdgeRenewal))]
 [JsonSerializable(typeof(ServiceChoiceRequest))]
+[JsonSerializable(typeof(DrainRequest))]
 [JsonSerializable(typeof(JoinCommand))]
 [JsonSerializable(typeof(InvitationRequest))]
 [JsonSerializable(typeof(RemoveNodes))]

@@ -66,8 +66,18 @@ public sealed record NodeRow(
     /// </summary>
     public bool BeingRemoved { get; init; }
 
+    /// <summary>"operator" after <c>node drain</c>, "shutdown" from a shutdown until it is back, or empty.</summary>
+    public string Drain { get; init => field = value ?? ""; } = "";
+
     /// <summary>The status for a person to read.</summary>
-    public string DescribeStatus() => BeingRemoved ? "being removed" : Status;
+    public string DescribeStatus() => (Status, Drain) switch
+    {
+        _ when BeingRemoved => "being removed",
+        ("alive", not "") => "drained",
+        ("suspect" or "dead", DrainStatus.ForShutdown) => "shut down",
+        ("suspect" or "dead", DrainStatus.ByOperator) => $"{Status}, drained",
+        _ => Status,
+    };
 
     public bool IsOutboundOnly() => Inbound is not ("" or "open");
 

@@ -62,6 +62,9 @@ public sealed record StatusReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Import { get; init; }
 
+    /// <inheritdoc cref="NodeRow.Drain"/>
+    public string Drain { get; init => field = value ?? ""; } = "";
+
     /// <summary>The same as <see cref="Problems"/>, for programs.</summary>
     public ImmutableArray<ProblemDetail> ProblemDetails { get; init => field = value.IsDefault ? [] : value; } = [];
 

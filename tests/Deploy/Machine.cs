@@ -42,6 +42,15 @@ public sealed class Machine(int number, string prefix)
         _ = (await Shell("tar -C image -c . | docker import - busybox")).Output;
     }
 
+    /// <summary>Has systemd stop everything for a reboot. The machine stays off until <see cref="Reboot"/>.</summary>
+    public async Task ShutDown()
+    {
+        string root = Root;
+        _ = (await Shell("systemctl --no-block reboot")).Output;
+        await Eventually.Becomes(
+            "systemd has ended", () => Task.FromResult(Directory.Exists(root)), isOn => !isOn, TimeSpan.FromMinutes(2));
+    }
+
     /// <summary>Cuts its power and boots it.</summary>
     public async Task Reboot()
     {

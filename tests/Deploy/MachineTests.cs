@@ -25,6 +25,63 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
         Assert.DoesNotContain("Unable to locate plugin", (await machines.Second.Shell("journalctl -b --no-pager -u docker")).Output, StringComparison.Ordinal);
     }
 
+    [LongFact]
+    public async Task A_reboot_drains_the_host_loses_no_request_and_is_no_problem()
+    {
+        (Machine first, Machine second) = (machines.First, machines.Second);
+        const string Load = """
+            for round in $(seq 2000); do
+              [ ! -e /tmp/end ] || break
+              for way in tasks.web web; do busybox wget -T 20 -qO- $way/v 2>&1; done; busybox sleep 0.1
+            done
+            """;
+        await Task.WhenAll(Serve(first, "first"), Serve(second, "second"));
+        _ = (await second.Shell(
+            "docker run -d --restart always --stop-timeout 0 --name db --network demo -l meshnet.service=store "
+            + "busybox sleep 1000000")).Output;
+        try
+        {
+            await Answers("first second");
+            Task<CommandResult> load = first.Shell("docker exec -i near sh", input: Load);
+
+            await second.ShutDown();
+            await Eventually.Prints(
+                "it counts as shut down", () => first.Shell("meshnet node ls | grep 'shut down'"), _ => true);
+            string status = await Eventually.Prints(
+                "the loss of its only container shows",
+                () => first.Shell("meshnet status"),
+                text => text.Contains("problem:", StringComparison.Ordinal),
+                TimeSpan.FromSeconds(60));
+            await second.Reboot();
+            await Answers("first second");
+            _ = (await first.Shell("docker exec near busybox touch /tmp/end")).Output;
+
+            Assert.Equal(["first", "second"], (await load).Lines.Distinct().Order());
+            string problem =
+                Assert.Single(status.Split('\n'), line => line.StartsWith("problem", StringComparison.Ordinal));
+            Assert.Contains("service store in network demo has no healthy", problem, StringComparison.Ordinal);
+            Assert.Contains("was shut down, which is no problem for 15 minutes", status, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await Task.WhenAll(first.Shell("docker rm -f web-first"), second.Shell("docker rm -f web-second db"));
+        }
+
+        await ReachesFar("the container is back on its network");
+
+        static async Task Serve(Machine machine, string name) => _ = (await machine.Shell($"""
+            docker run -d --restart always --stop-signal KILL --name web-{name} --network demo --expose 80 \
+              -l meshnet.vip=web busybox sh -c 'echo {name} >/tmp/v; exec busybox httpd -f -h /tmp'
+            """)).Output;
+
+        Task Answers(string pages) => Eventually.Prints(
+            $"web leads to {pages}",
+            () => first.Shell(
+                "for n in $(seq 12); do docker exec near busybox wget -qO- web/v; done | sort -u | xargs"),
+            text => text == pages,
+            TimeSpan.FromSeconds(90));
+    }
+
     [LongTheory]
     [InlineData("echo 'meshnet.log-levl = debug' >>/etc/meshnet/meshnet.conf")]
     // Nobody writes to the pipe, so the start hangs.

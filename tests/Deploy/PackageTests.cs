@@ -129,7 +129,8 @@ public sealed partial class PackageTests(BuiltPackages packages)
         string said = (await system.Run(Directory, $$"""
             dpkg --no-triggers --install /packages/{{Deb}}
             meshnet --version
-            systemd-analyze verify --man=no meshnet.service meshnet.socket meshnet-fallback.service 2>&1 | grep -i meshnet && exit 1
+            systemd-analyze verify --man=no meshnet.service meshnet.socket meshnet-fallback.service \
+              meshnet-drain.service 2>&1 | grep -i meshnet && exit 1
             zcat /usr/share/man/man8/meshnet.8.gz | grep -c '^.SS "meshnet '
             . /usr/share/bash-completion/completions/meshnet
             COMP_WORDS=(meshnet network i) COMP_CWORD=2 COMP_LINE='meshnet network i' COMP_POINT=17

@@ -19,6 +19,24 @@ tests:
               summary: "The daemon on a cannot be scraped"
               description: "Running containers keep their network, but none can start. Run 'systemctl status meshnet' there."
 
+  - name: a host that has announced its shutdown is excused while the others count it
+    interval: 1m
+    input_series:
+      - series: 'up{job="meshnet", instance="a"}'
+        values: 1 0x20
+      - series: 'meshnet_hosts_drained{job="meshnet", instance="b", reason="shutdown"}'
+        values: 0 1x14 0x5
+    alert_rule_test:
+      - alertname: MeshNetDown
+        eval_time: 14m
+      - alertname: MeshNetDown
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {job: meshnet, instance: a, severity: critical}
+            exp_annotations:
+              summary: "The daemon on a cannot be scraped"
+              description: "Running containers keep their network, but none can start. Run 'systemctl status meshnet' there."
+
   - name: a problem fires one alert, with its code and severity
     interval: 1m
     input_series:

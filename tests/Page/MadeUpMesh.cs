@@ -122,6 +122,13 @@ internal sealed class MadeUpMesh : IAsyncDisposable
     public void Happens(Member host, EventKind kind, string text) => _hosts.Publish(host, new(kind, "", text));
 
     /// <summary>As with <c>admin.enabled = off</c>.</summary>
+    public void Drain(Member host, HostDrain drain)
+    {
+        MeshView view = _control.Mesh ?? View;
+        AttributesRecord attributes = AttributesRecord.None.With(HostDrain.Attribute, $"{drain}");
+        _control.Mesh = view with { Attributes = view.Attributes.SetItem(host.Id, attributes) };
+    }
+
     public void StopAsking() => _control.Status = _control.Status! with { Admin = null };
 
     /// <summary>The first host suspects another, which no host reports as a problem yet.</summary>

@@ -36,6 +36,18 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     [BrowserFact]
+    public async Task A_host_shows_as_drained_or_shut_down()
+    {
+        _mesh.Drain(_mesh.Members[0], new() { ByOperator = true });
+        _mesh.Drain(_mesh.Dead, new() { ShutdownAt = 1 });
+
+        ILocator hosts = (await browser.OpenAsync(_mesh)).Locator("#host-list");
+
+        await Expect(hosts).ToContainTextAsync("shut down");
+        await Expect(hosts).ToContainTextAsync("drained");
+    }
+
+    [BrowserFact]
     public async Task Edges_are_shown_once_there_is_one()
     {
         IPage page = await browser.OpenAsync(_mesh);

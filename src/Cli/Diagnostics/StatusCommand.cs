@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Cli.Diagnostics;
 
@@ -65,7 +66,7 @@ public static class StatusCommand
         }
 
         lines.End();
-        AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
+        Evaluate(replies);
     }
 
     /// <summary>For scripts: each host's line as it arrives.</summary>
@@ -79,7 +80,22 @@ public static class StatusCommand
             PrintProblems(parsed.InvocationConfiguration.Output, lines, replies);
         }
 
-        AllHosts.Evaluate(replies, status => status.Problems.IsEmpty);
+        Evaluate(replies);
+    }
+
+    /// <summary>A silent host is no fault while the others excuse it, because it has announced its shutdown.</summary>
+    private static void Evaluate(ImmutableArray<HostReply<StatusReport>> replies)
+    {
+        HashSet<string> excused =
+        [
+            .. from reply in replies
+               from notice in reply.Answer?.NoticeDetails ?? []
+               where notice.Code == MemberProblems.ShutDown.Code
+               select notice.Subject,
+        ];
+        AllHosts.Evaluate(
+            replies.RemoveAll(reply => reply.Answer is null && excused.Contains(reply.Host)),
+            status => status.Problems.IsEmpty);
     }
 
     private static void PrintLine(TextWriter output, string host, StatusReport status) => output.WriteLine(string.Create(
@@ -128,12 +144,16 @@ public static class StatusCommand
     }
 
     /// <summary>A person would take the state "ready" to mean that nothing is wrong.</summary>
-    private static string StateOf(StatusReport status) => (status.State, status.ProblemDetails.Length) switch
+    private static string StateOf(StatusReport status)
     {
-        (HostState.Ready, 1) => $"{status.State} (1 problem)",
-        (HostState.Ready, > 1 and int count) => $"{status.State} ({count} problems)",
-        _ => status.State,
-    };
+        string state = status.Drain.Length > 0 ? $"{status.State}, drained" : status.State;
+        return (status.State, status.ProblemDetails.Length) switch
+        {
+            (HostState.Ready, 1) => $"{state} (1 problem)",
+            (HostState.Ready, > 1 and int count) => $"{state} ({count} problems)",
+            _ => state,
+        };
+    }
 
     private static void PrintFacts(StatusLines lines, StatusReport status, bool isTerminal)
     {

@@ -42,7 +42,8 @@ public static class ClusterRoutes
             .Describe("Streams membership events in Akka's format", new RouteParameter("type", "Event types or groups; default: all", "MemberEvent") { Type = "array" })
             .WithDescription("Server-sent events: first the current state, then each change. An idle stream gets a comment every 10 s. A slow client is disconnected.");
         routes.MapGet("/bootstrap/seed-nodes", seeds).Returns<SeedNodes>().Describe("Lists members that a new host can join");
-        routes.MapGet("/ready", ready).Describe("Readiness check: 200 while this host is in a mesh and accepts work, otherwise 500");
+        routes.MapGet("/ready", ready).Describe(
+            "Readiness check: 200 while this host is in a mesh, accepts work and is not drained, otherwise 500");
         routes.MapGet("/health", ready).Describe("The same as /ready");
         routes.MapGet("/alive", alive).Describe("Liveness check: 200 while the daemon responds");
     }
@@ -110,11 +111,12 @@ public static class ClusterRoutes
     private static async Task ReadyAsync(HttpContext context, IMeshControl control)
     {
         StatusReport status = await control.StatusAsync(context.RequestAborted);
-        if (status.State != HostState.Ready)
+        if (status.State != HostState.Ready || status.Drain.Length > 0)
         {
+            string state = status.State == HostState.Ready ? "drained" : status.State;
             context.Response.StatusCode = StatusCodes.Status500InternalServerError;
             context.Response.ContentType = PlainText;
-            await context.Response.WriteAsync($"Not Healthy: this host is {status.State}", context.RequestAborted);
+            await context.Response.WriteAsync($"Not Healthy: this host is {state}", context.RequestAborted);
         }
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using MeshNet.Actors.Docker;
 using MeshNet.Contracts;
 using MeshNet.Hosting.Configuration;
 
@@ -15,6 +16,10 @@ public interface IMeshAccess
 
     /// <summary>The problems that this host's parts report now.</summary>
     ImmutableArray<Problem> Problems { get; }
+
+    /// <summary>Asks Docker about a container, by name or id. Null if there is none.</summary>
+    /// <exception cref="EngineException">Docker does not answer.</exception>
+    Task<EngineContainerDetails?> InspectContainerAsync(string container, CancellationToken cancellation);
 
     /// <summary>Sends a request to the replicated state.</summary>
     Task<T> AskAsync<T>(IMeshRequest request, CancellationToken cancellation);

@@ -30,6 +30,7 @@ public static class Rows
             Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
             NarrowMtu = narrow.GetValueOrDefault(member.Id),
             BeingRemoved = epoch.Undecided.Contains(member.Id),
+            Drain = DrainStatus.WordOf(view.DrainOf(member.Id)),
         }.WithPath(members, view, member, paths)),
     ];
 

@@ -5,6 +5,7 @@ using MeshNet.Daemon.Mesh;
 using MeshNet.Hosting.Service;
 using MeshNet.Linux.Host;
 using MeshNet.Protocol.Epochs;
+using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
 using MeshNet.Protocol.Paths;
@@ -48,14 +49,19 @@ internal sealed class HealthCheck(DaemonContext context)
             : DaemonProblems.Stuck.Raise("", (parts: Printable.List(answers.Missing), seconds: context.Times.Status.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture))),
         .. answers.Gossip is { } gossip ? OfStore(gossip) : [],
         .. answers is { Epoch: { } epoch, Members: { } members } ? OfEpoch(epoch, members) : [],
-        .. answers is { View: { } known, Members: { } hosts }
-            ? MeshProblems.OfRejoined(known, hosts).Concat(OfServices(known, hosts))
-            : [],
+        .. answers is { View: { } known, Members: { } hosts } ? OfHosts(known, hosts) : [],
         .. answers.View is { } view ? OfView(view) : [],
         .. answers.Key is { } key ? Rows.Key(key).Problems() : [],
         .. answers.Key?.Exposures ?? [],
         .. answers.Key?.Unconfirmed ?? [],
         answers.Key?.Error,
+    ];
+
+    private IEnumerable<Problem> OfHosts(MeshView view, MembershipView members) =>
+    [
+        .. MeshProblems.OfRejoined(view, members),
+        .. MemberProblems.OfShutDown(members, view, DateTimeOffset.UtcNow),
+        .. OfServices(view, members),
     ];
 
     private static IEnumerable<Problem?> OfStore(GossipStatus gossip) =>

@@ -27,9 +27,9 @@ public static class ProblemFilter
         ];
 
         // A subject such as "web meshnet.allow" is a part of "web".
-        bool Explains(ProblemCause cause, Problem effect) =>
-            !cause.IsPerSubject || subjects[KindOf(cause.Cause)].Any(
-                subject => $"{effect.Subject} ".StartsWith($"{subject} ", StringComparison.Ordinal));
+        bool Explains(ProblemCause cause, Problem effect) => cause.Cause != effect.Type
+            && (!cause.IsPerSubject || subjects[KindOf(cause.Cause)].Any(
+                subject => $"{effect.Subject} ".StartsWith($"{subject} ", StringComparison.Ordinal)));
     }
 
     private static (string, Severity) KindOf(ProblemType type) => (type.Code, type.Severity);

@@ -34,6 +34,7 @@ public static class StatusReporter
             Counters(answers))
         {
             External = mesh.ExternalGiven,
+            Drain = DrainStatus.WordOf(answers.View?.DrainOf(answers.View.Self) ?? HostDrain.None),
             Underlay = Underlay(mesh.Underlay),
             Mtu = answers.View is { } view && view.Nodes.ContainsKey(view.Self) ? NetworkPlanner.MtuOver(view) : 0,
         };

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Contracts;
@@ -50,6 +51,9 @@ public interface IHostDiagnostics
 
     /// <summary>Runs the doctor's checks on this host.</summary>
     Task<ImmutableArray<Diagnosis>> ExamineAsync(CancellationToken cancellation);
+
+    /// <inheritdoc cref="IEngine.InspectContainerAsync"/>
+    Task<EngineContainerDetails?> InspectContainerAsync(string container, CancellationToken cancellation);
 
     /// <summary>The engine's version, or why it is unreachable.</summary>
     Task<string> DescribeEngineAsync(CancellationToken cancellation);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
+using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Membership;
@@ -38,6 +39,9 @@ internal sealed class MeshPresence(DaemonContext context, IActorRef plugin) : IM
     public string? ExternalGiven => Mesh().ExternalGiven;
 
     public ImmutableArray<Problem> Problems => ProblemBoard.Of(context.System).Reported;
+
+    public Task<EngineContainerDetails?> InspectContainerAsync(string container, CancellationToken cancellation) =>
+        context.Adapters.Diagnostics.InspectContainerAsync(container, cancellation);
 
     private DaemonTimes Times => context.Times;
 

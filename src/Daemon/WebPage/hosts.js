@@ -65,8 +65,10 @@ export class Hosts {
 
   #row(host) {
     const lost = this.#lost.get(host.Id);
-    const absence = host.BeingRemoved ? 'being removed' : 'unreachable';
-    const state = isUp(host) ? (lost > 0 ? plural(lost, 'broken path') : 'reachable') : absence;
+    const silence = host.Drain === 'shutdown' ? 'shut down' : 'unreachable';
+    const absence = host.BeingRemoved ? 'being removed' : silence;
+    const marks = [host.Drain && 'drained', lost > 0 && plural(lost, 'broken path')].filter(Boolean).join(', ');
+    const state = isUp(host) ? marks || 'reachable' : absence;
     const address = host.Address.replace(/^\[?(.*?)]?:\d+$/, '$1');
     const [shown, route, seen] = this.isKnown ? [state, path(host), lastSeen(host)] : ['unknown', '', ''];
     return {

@@ -18,8 +18,8 @@ internal sealed class ContainerCatalog
     /// <summary>The endpoints of containers that keep data on their host, by network and service.</summary>
     private readonly Dictionary<(NetworkId, string), Dictionary<EndpointId, EndpointView>> _copies = [];
 
-    /// <summary>The containers that have just started, and whose health in the API depends on their replicas.</summary>
-    private readonly HashSet<string> _newcomers = new(StringComparer.Ordinal);
+    /// <summary>The containers that have just started or are drained: their replicas decide how they show.</summary>
+    private readonly HashSet<string> _dependents = new(StringComparer.Ordinal);
 
     /// <summary>Null before the first view.</summary>
     public CatalogSnapshot? Current { get; private set; }
@@ -56,14 +56,16 @@ internal sealed class ContainerCatalog
         ImmutableSortedDictionary<string, MeshContainer> containers = Current?.Containers ?? ImmutableSortedDictionary.Create<string, MeshContainer>(StringComparer.Ordinal);
         if (touched.Count > 0)
         {
-            touched.UnionWith(_newcomers);
-            _newcomers.Clear();
+            touched.UnionWith(_dependents);
+            _dependents.Clear();
         }
 
+        DrainedBackends drained = new((network, one) => one.Rival is null && !IsOtherCopy(view, network, one));
         foreach (string id in touched)
         {
             MeshContainer? before = containers.GetValueOrDefault(id);
-            MeshContainer? now = Assemble(view, id, isListed: before is not null);
+            MeshContainer? now =
+                IsReplaced(view, id, drained) ? null : Assemble(view, id, isListed: before is not null);
             containers = now is null ? containers.Remove(id) : containers.SetItem(id, now);
             events.AddRange(DockerEvent.Between(before, now));
         }
@@ -141,6 +143,24 @@ internal sealed class ContainerCatalog
     private static IEnumerable<string> ContainersOf(EndpointView? endpoint) =>
         endpoint is null ? [] : EndpointUser.Of(endpoint).Select(user => user.ContainerId).Distinct(StringComparer.Ordinal);
 
+    /// <summary>A drained container is hidden only while each of its networks has another for its routes.</summary>
+    private bool IsReplaced(MeshView view, string id, DrainedBackends drained)
+    {
+        (NetworkView Network, EndpointView Endpoint)[] all =
+        [
+            .. from key in _endpoints.GetValueOrDefault(id) ?? []
+               let network = view.Networks[key.Network]
+               select (network, network.Endpoints[key.Endpoint]),
+        ];
+        if (!all.Any(one => one.Endpoint.IsDrained))
+        {
+            return false;
+        }
+
+        _dependents.Add(id);
+        return all.All(one => drained.IsReplaced(one.Network, one.Endpoint));
+    }
+
     /// <summary>Null for a container that must get no traffic. A joining endpoint has no labels yet, so a new container is shown only once all of its endpoints have.</summary>
     private MeshContainer? Assemble(MeshView view, string id, bool isListed)
     {
@@ -172,7 +192,7 @@ internal sealed class ContainerCatalog
         EndpointHealth health = sharer?.Health ?? record.Health;
         if (health != health.ByDocker())
         {
-            _newcomers.Add(id);
+            _dependents.Add(id);
             bool mayWait = attachments.Any(one => HasBetterReplica(view, one));
             health = mayWait ? EndpointHealth.Starting : EndpointHealth.None;
         }

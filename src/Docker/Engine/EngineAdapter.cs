@@ -98,6 +98,26 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task StopContainerAsync(string id, CancellationToken cancellationToken) =>
         Do(() => engine.Containers.StopContainerAsync(Segment(id), new(), cancellationToken));
 
+    /// <summary>Removes a stopped container, and keeps its volumes.</summary>
+    public Task RemoveContainerAsync(string id, CancellationToken cancellationToken) =>
+        Do(() => engine.Containers.RemoveContainerAsync(Segment(id), new(), cancellationToken));
+
+    /// <summary>The last lines that a container has printed, or why Docker cannot give them.</summary>
+    public async Task<string[]> ReadLogAsync(string id, int lines)
+    {
+        try
+        {
+            ContainerLogsParameters last = new() { ShowStdout = true, ShowStderr = true, Tail = $"{lines}" };
+            using MultiplexedStream log = await Call(() => engine.Containers.GetContainerLogsAsync(Segment(id), last));
+            (string output, string error) = await log.ReadOutputToEndAsync(CancellationToken.None);
+            return (output + error).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
+        catch (Exception failure) when (failure is EngineException or IOException)
+        {
+            return [$"its log cannot be read: {failure.Message}"];
+        }
+    }
+
     public Task ReconnectAsync(string containerId, string networkName, string networkId, CancellationToken cancellationToken) => Do(async () =>
     {
         ContainerInspectResponse details = NotNull(await engine.Containers.InspectContainerAsync(Segment(containerId), cancellationToken));

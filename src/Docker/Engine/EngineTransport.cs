@@ -50,7 +50,7 @@ internal sealed class EngineTransport(string socketPath, EngineLimits limits) : 
                 await response.Content.LoadIntoBufferAsync(AnswerBytes, deadline.Token);
             }
 
-            if (isInspect && response.IsSuccessStatusCode)
+            if (isInspect && response.IsSuccessStatusCode && path.EndsWith("/json", StringComparison.Ordinal))
             {
                 await MakeReadableAsync(response, deadline.Token);
             }

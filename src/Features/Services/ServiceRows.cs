@@ -133,7 +133,7 @@ public static class ServiceRows
     private static string StateOf(EndpointView endpoint) => endpoint switch
     {
         { IsOnDeadHost: true } => "host dead",
-        _ when NamedEndpoints.IsReady(endpoint) => "ready",
+        _ when NamedEndpoints.IsReady(endpoint) => endpoint.IsDrained ? "drained" : "ready",
         _ => endpoint.Record.Health.ToText(),
     };
 

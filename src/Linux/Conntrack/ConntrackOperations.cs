@@ -154,6 +154,7 @@ public sealed class ConntrackOperations : IDisposable
         ImmutableArray<byte> timeout = [];
         ImmutableArray<byte> mark = [];
         bool isAnswered = false;
+        bool isEstablished = false;
         foreach (NetlinkAttribute attribute in message.AttributesAfter<NetfilterHeader>())
         {
             switch (attribute.Type)
@@ -164,6 +165,7 @@ public sealed class ConntrackOperations : IDisposable
                 case CTA_ZONE: zone = [.. attribute.Data]; break;
                 case CTA_TIMEOUT: timeout = [.. attribute.Data]; break;
                 case CTA_MARK: mark = [.. attribute.Data]; break;
+                case CTA_PROTOINFO: isEstablished = IsEstablished(attribute); break;
                 case CTA_STATUS: isAnswered = attribute.Data is [.., byte low] && (low & IPS_SEEN_REPLY) != 0; break;
             }
         }
@@ -182,11 +184,28 @@ public sealed class ConntrackOperations : IDisposable
             Responder = new(reply.Source),
             ResponderPort = reply.SourcePort,
             IsAnswered = isAnswered,
+            IsEstablished = isEstablished,
             Timeout = timeout,
             Mark = mark,
             ReplyTuple = replyTuple,
         };
         return true;
+    }
+
+    private static bool IsEstablished(NetlinkAttribute protocols)
+    {
+        foreach (NetlinkAttribute protocol in protocols.Nested)
+        {
+            foreach (NetlinkAttribute field in protocol.Nested)
+            {
+                if ((protocol.Type, field.Type) == (CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_STATE))
+                {
+                    return field.Data is [TCP_CONNTRACK_ESTABLISHED];
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <returns>False if the message has no such tuple.</returns>
@@ -275,6 +294,9 @@ public sealed record ConntrackEntry(
 
     /// <summary>A reply has passed, so firewalls take the flow for established.</summary>
     public bool IsAnswered { get; init; }
+
+    /// <summary>It is a TCP connection that neither end has begun to close.</summary>
+    public bool IsEstablished { get; init; }
 
     internal ImmutableArray<byte> Timeout { get; init; } = [];
 

@@ -81,6 +81,8 @@ public sealed record MeshView(
         Nodes.ContainsKey(host)
             ? Attributes.GetValueOrDefault(host, AttributesRecord.None).Values.GetValueOrDefault(name, "")
             : "";
+
+    public HostDrain DrainOf(NodeId host) => HostDrain.Parse(AttributeOf(host, HostDrain.Attribute));
 }
 
 /// <summary>One network as this replica has it. Kernel, DNS and engine follow the whole of it, never deltas (R10).</summary>
@@ -193,6 +195,9 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
     /// <summary>Membership has declared its host dead. It keeps its address and its FDB entries, because only the daemon may be down (I2).</summary>
     public bool IsOnDeadHost { get; init; }
 
+    /// <summary>It or its host is drained, so it gets only the requests that no other container can serve.</summary>
+    public bool IsDrained { get; init; }
+
     /// <summary>The endpoint that won its address or MAC, and so gets its packets; null if it lost neither.</summary>
     public Rival? Rival { get; init; }
 
@@ -204,7 +209,7 @@ public sealed record EndpointView(EndpointId Id, NodeId Owner, byte[] Encoded)
 
     public bool Equals(EndpointView? other) =>
         other is not null && (Id, Owner, NameLoses, IsOnDeadHost, Rival) == (other.Id, other.Owner, other.NameLoses, other.IsOnDeadHost, other.Rival)
-            && Encoded.AsSpan().SequenceEqual(other.Encoded);
+            && IsDrained == other.IsDrained && Encoded.AsSpan().SequenceEqual(other.Encoded);
 
     public override int GetHashCode() => Id.GetHashCode();
 }

@@ -24,8 +24,7 @@ internal sealed class BridgeImport(
 
     private readonly ConversionStore _store = new(settings.StateDirectory);
 
-    private TextWriter Progress => TerminalWriter.Unwrapped(
-        parsed.GetValue(context.Json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output);
+    private TextWriter Progress => TerminalWriter.Unwrapped(context.Progress(parsed));
 
     /// <param name="request">Without a network for all bridges.</param>
     public async Task<Conversion[]> ShowAsync(ConversionRequest request, bool applies, CancellationToken cancellation)

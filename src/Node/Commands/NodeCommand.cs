@@ -1,6 +1,7 @@
 using System.CommandLine;
 using MeshNet.Cli;
 using MeshNet.Contracts;
+using MeshNet.Features.Drains;
 using MeshNet.Hosting.Configuration;
 using MeshNet.Hosting.Storage;
 using MeshNet.Node.Wiring;
@@ -49,12 +50,12 @@ public static class NodeCommand
 
     /// <summary>
     /// The invocation settings for a command. Commands exit at most two seconds after SIGTERM, even if not done. The daemon must close its store, which may take
-    /// longer on a busy host, so the sender of the signal decides how long to wait.
+    /// longer on a busy host, so the sender of the signal decides how long to wait. An update must be undone.
     /// </summary>
     public static InvocationConfiguration Invocation(ParseResult parsed)
     {
         InvocationConfiguration configuration = new();
-        if (parsed.CommandResult.Command.Name == Name)
+        if (parsed.CommandResult.Command.Name is Name or UpdateCommand.Name)
         {
             configuration.ProcessTerminationTimeout = Timeout.InfiniteTimeSpan;
         }

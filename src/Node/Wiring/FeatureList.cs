@@ -5,6 +5,7 @@ using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
 using MeshNet.Features.Dns;
 using MeshNet.Features.Docker;
+using MeshNet.Features.Drains;
 using MeshNet.Features.Driver;
 using MeshNet.Features.Edges;
 using MeshNet.Features.Egress;
@@ -37,6 +38,7 @@ public static class FeatureList
         DnsFeature.Names,
         ServicesFeature.Choices,
         ServicesFeature.Crashes,
+        DrainsFeature.Rotation,
         HostSubnetsFeature.Routes,
         HostSubnetsFeature.Reserved,
         EdgesFeature.Tunnels,

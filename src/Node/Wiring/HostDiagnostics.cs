@@ -85,6 +85,9 @@ internal sealed class HostDiagnostics(Func<MeshNetSettings> settings, EngineAdap
         return await doctor.RunAsync(cancellation);
     }
 
+    public Task<EngineContainerDetails?> InspectContainerAsync(string container, CancellationToken cancellation) =>
+        engine.InspectContainerAsync(container, cancellation);
+
     public async Task<string> DescribeEngineAsync(CancellationToken cancellation)
     {
         try

@@ -16,6 +16,7 @@ using MeshNet.Protocol.Keys;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Networks;
+using MeshNet.Protocol.Paths;
 using MeshNet.Protocol.Services;
 
 namespace MeshNet.Node.Wiring;
@@ -66,6 +67,7 @@ public static class ProblemRegistry
 
     public static ImmutableArray<ProblemCause> Causes { get; } =
     [
+        new(MemberProblems.ShutDown, [MemberProblems.Unreachable, PathProblems.NoPath]) { IsPerSubject = true },
         new(EpochProblems.RemovalUndecided, [MemberProblems.Unreachable]) { IsPerSubject = true },
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),

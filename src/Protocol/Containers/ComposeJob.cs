@@ -11,6 +11,10 @@ public static class ComposeJob
     public static bool IsJob(ImmutableSortedDictionary<string, string> labels) =>
         string.Equals(labels.GetValueOrDefault(Label), "True", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Compose has created the container for its service, and not as a job.</summary>
+    public static bool IsRegular(ImmutableSortedDictionary<string, string> labels) =>
+        labels.ContainsKey(Label) && !IsJob(labels);
+
     /// <summary>False for a job that the user gave aliases on this network, as with <c>--use-aliases</c>.</summary>
     public static bool IsJobOn(EngineContainerDetails container, EngineEndpoint endpoint)
     {

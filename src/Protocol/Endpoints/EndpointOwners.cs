@@ -24,6 +24,20 @@ internal sealed class EndpointOwners(EndpointTable table)
         return hasChanged || _hidden.Count > 0;
     }
 
+    /// <summary>Marks the endpoints of a host that its drain covers, and no others of that host.</summary>
+    /// <returns>Whether any mark has changed.</returns>
+    public bool MarkDrained(NodeId host, HostDrain drain, IReadOnlySet<NodeId> dead)
+    {
+        EndpointView[] changed =
+        [
+            .. from one in table.All.Values.Concat(_hidden.Values.SelectMany(records => records))
+               where one.Owner == host && one.IsDrained != drain.Covers(one.Record.ContainerId)
+               select new EndpointView(one.Id, host, one.Encoded) { IsDrained = !one.IsDrained },
+        ];
+        Array.ForEach(changed, one => Apply(one.Id, host, one, dead));
+        return changed.Length > 0;
+    }
+
     private EndpointView[] RecordsOf(EndpointId id) => table.All.GetValueOrDefault(id) is { } shown
         ? [shown with { Rival = null, NameLoses = false }, .. _hidden.GetValueOrDefault(id) ?? []]
         : [];

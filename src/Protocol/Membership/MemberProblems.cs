@@ -10,6 +10,16 @@ public static class MemberProblems
         Help = "The host answers no gossip: it is off, its daemon is down, or a firewall is in between. See /usr/share/doc/meshnet/docs/operations/troubleshooting.md.",
     };
 
+    /// <summary>Takes the place of <see cref="Unreachable"/> while a reboot may last.</summary>
+    public static readonly ProblemType<string> ShutDown = new(
+        Unreachable.Code,
+        Severity.Notice,
+        $"{{host}} was shut down, which is no problem for {HostDrain.AbsenceMinutesMax} minutes",
+        Remedy.Inspect("meshnet node ls"))
+    {
+        HasOwnEvent = true,
+    };
+
     public static readonly ProblemType<(string hosts, string open)> NoOpenHost = new(
         "no-open-host",
         Severity.Critical,
@@ -81,6 +91,12 @@ public static class MemberProblems
         MessageHasAdvice = true,
         Help = "A new host is refused, because the mesh has as many hosts as the setting `membership.members-max` allows. Remove hosts that are gone.",
     };
+
+    public static IEnumerable<Problem> OfShutDown(MembershipView members, MeshView view, DateTimeOffset now) =>
+        from member in members.Members.Values
+        where member.Status is MemberStatus.Suspect or MemberStatus.Dead
+        where view.DrainOf(member.Id).ExcusesAbsence(now)
+        select ShutDown.Raise(member.Name, member.Name);
 
     public static IEnumerable<Problem> OfQuarantined(MembershipView view) =>
         from member in view.Members.Values

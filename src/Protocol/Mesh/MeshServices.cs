@@ -27,6 +27,7 @@ internal sealed class MeshServices
         Networks = new NetworkService(context, Pools, Subnets, ipv6, Mirrors, Encryption, Bindings, withheld);
         IpamOnlyNetworks = new IpamOnlyNetworks(context, Pools, Networks, Subnets);
         Choices = new ChoiceService(context, Networks.Uses);
+        Drains = new DrainService(context);
         Addresses = new AddressService(context, Pools, Networks, Bindings);
         VirtualIps = new VirtualIpService(context, Addresses);
         Ipv6Addresses = new Ipv6Addresses(context, Bindings);
@@ -58,6 +59,8 @@ internal sealed class MeshServices
     public IpamOnlyNetworks IpamOnlyNetworks { get; }
 
     public ChoiceService Choices { get; }
+
+    public DrainService Drains { get; }
 
     public AddressService Addresses { get; }
 

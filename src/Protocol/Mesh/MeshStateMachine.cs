@@ -28,6 +28,7 @@ public sealed class MeshStateMachine
     private readonly ClientService _clients;
     private readonly VirtualIpService _virtualIps;
     private readonly ChoiceService _choices;
+    private readonly DrainService _drains;
     private readonly NetworkService _networks;
     private readonly ClosingService _closing;
     private readonly LeaveService _leaving;
@@ -88,6 +89,7 @@ public sealed class MeshStateMachine
         _former = services.Former;
         _virtualIps = services.VirtualIps;
         _choices = services.Choices;
+        _drains = services.Drains;
         _networks = services.Networks;
         _closing = new ClosingService(_context, services.Networks, services.Endpoints, services.Exposures, _epochs);
         _asks = new AskService(_context, services.Addresses);
@@ -498,6 +500,7 @@ public sealed class MeshStateMachine
         {
             _context.Edges.Repeat();
             _choices.Advance();
+            _drains.Advance();
             _former.Advance();
         }
 

@@ -200,6 +200,8 @@ internal sealed class RequestRouter(
             case RevokeClients clients: services.Clients.Revoke(request, clients); break;
             case IEdgeRequest edge: context.Edges.Request(request, edge, views.Current); break;
             case ChooseService choice: services.Choices.Request(request, choice); break;
+            case Drain drain: services.Drains.Request(request, drain, views.Current); break;
+            case Resume resume: services.Drains.Request(request, resume); break;
             case ReconcileEngine listing: Reconcile(request, listing); break;
             case ReportNetworkUses report: Report(request, report); break;
             case LeaveMesh: services.Leaving.Request(request); break;
@@ -267,6 +269,7 @@ internal sealed class RequestRouter(
         services.Endpoints.Reconcile(listing);
         services.Networks.Reconcile(listing.Networks, listing.ListedAt);
         services.Pools.DropStale();
+        services.Drains.NoteListing();
         context.Outbox.Reply(request, Acknowledged.Instance);
     }
 }

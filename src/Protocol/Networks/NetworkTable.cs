@@ -131,6 +131,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
     public string NameOf(NodeId node) =>
         _nodes.TryGetValue(node, out NodeRecord? record) ? record.Name : _formerNames.GetValueOrDefault(node) ?? $"node {node.ToShortString()}";
 
+    public HostDrain DrainOf(NodeId host) => HostDrain.Of(Attributes.GetValueOrDefault(host));
+
     public string CreatedOn(NetworkView network) => network.DepartedCreator ?? NameOf(network.Owner);
 
     /// <summary>Keeps a removed node's name for messages that still mention it.</summary>
@@ -222,10 +224,7 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
                 Revision++;
                 break;
             case RecordKind.Attributes:
-                Attributes = change.New is null
-                    ? Attributes.Remove(change.Owner)
-                    : Attributes.SetItem(change.Owner, AttributesRecord.Decode(change.New));
-                Revision++;
+                ApplyAttributes(change);
                 break;
             case RecordKind.Tunnel:
                 Tunnels = change.New is null ? Tunnels.Remove(change.Owner) : Tunnels.SetItem(change.Owner, Interning.Decode(change.New, TunnelRecord.Decode));
@@ -244,6 +243,23 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
             default:
                 ApplyToNetwork(change);
                 break;
+        }
+    }
+
+    private void ApplyAttributes(RecordChange change)
+    {
+        HostDrain former = DrainOf(change.Owner);
+        Attributes = change.New is null
+            ? Attributes.Remove(change.Owner)
+            : Attributes.SetItem(change.Owner, AttributesRecord.Decode(change.New));
+        Revision++;
+        HostDrain drain = DrainOf(change.Owner);
+        foreach (NetworkState state in drain == former ? [] : _states.Values.ToArray())
+        {
+            if (state.Owners.MarkDrained(change.Owner, drain, Dead))
+            {
+                Mark(state.Id);
+            }
         }
     }
 
@@ -335,7 +351,8 @@ public sealed class NetworkTable(Sabotage sabotage = Sabotage.None)
         if (change.New is not null)
         {
             EndpointRecord record = EndpointRecord.Decode(change.New);
-            state.Owners.Apply(id, change.Owner, new(id, change.Owner, change.New), Dead);
+            bool isDrained = DrainOf(change.Owner).Covers(record.ContainerId);
+            state.Owners.Apply(id, change.Owner, new(id, change.Owner, change.New) { IsDrained = isDrained }, Dead);
             Lamport = Math.Max(Lamport, record.Ingress.Select(port => port.Since).Append(record.Lamport).Max());
         }
         else if (sabotage == Sabotage.DeletesInArrivalOrder && state.Endpoints.All.TryGetValue(id, out EndpointView? former))

@@ -5,6 +5,7 @@ public enum ContainerState
 {
     Crashed,
     Unhealthy,
+    ShutDown,
     HostDead,
 
     /// <summary>Its processes are gone, and Docker has not said why.</summary>
@@ -27,6 +28,7 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
     public string Cause => State switch
     {
         ContainerState.Crashed => $"{Name} on {HostName} has exited with code {Crash!.ExitCode}",
+        ContainerState.ShutDown => $"{Name} is on {HostName}, which was shut down",
         ContainerState.HostDead => $"{Name} is on {HostName}, which is unreachable",
         ContainerState.Exited => $"{Name} on {HostName} has exited",
         _ => $"{Name} on {HostName} is {State.ToString().ToLowerInvariant()}",
@@ -37,7 +39,8 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
     {
         ContainerState.Crashed or ContainerState.Unhealthy =>
             $"on {HostName}, run '{ShellCommand.Of($"docker logs {Name}")}'",
-        ContainerState.HostDead => $"bring {HostName} back, or start the service on another host",
+        ContainerState.ShutDown or ContainerState.HostDead =>
+            $"bring {HostName} back, or start the service on another host",
         ContainerState.Exited => $"on {HostName}, run 'systemctl status docker'",
         ContainerState.Paused => $"on {HostName}, run '{ShellCommand.Of($"docker unpause {Name}")}'",
         _ => "",
@@ -46,8 +49,9 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
     public static ContainerHealth Of(EndpointView endpoint, MeshView view) =>
         new(endpoint.Title, endpoint.Owner, ServiceReasons.NameOf(view, endpoint.Owner), StateOf(endpoint));
 
-    public static ContainerHealth Of(CrashedContainer crash, NodeId host, MeshView view) =>
-        new(crash.Name, host, ServiceReasons.NameOf(view, host), ContainerState.Crashed) { Crash = crash };
+    public static ContainerHealth Of(CrashedContainer crash, NodeId host, MeshView view) => crash.IsShutDown
+        ? new(crash.Name, host, ServiceReasons.NameOf(view, host), ContainerState.ShutDown)
+        : new(crash.Name, host, ServiceReasons.NameOf(view, host), ContainerState.Crashed) { Crash = crash };
 
     /// <summary>What the operator has done to a container counts also after its host has died.</summary>
     public static ContainerState StateOf(EndpointView endpoint) => endpoint.Record.Health switch

@@ -17,8 +17,31 @@ public sealed record CrashedContainer(string Id, string Name, int ExitCode, stri
     /// <summary>Its service has worked since, so stopping the other containers later is no failure.</summary>
     public bool IsOutlived { get; init; }
 
+    /// <summary>It has not crashed: see <see cref="StoppedByShutdown"/>.</summary>
+    public bool IsShutDown { get; private init; }
+
     public static IEnumerable<CrashedContainer> On(MeshView view, NodeId host) =>
         view.AttributeOf(host, Attribute).Split('\n').Select(Parse).OfType<CrashedContainer>();
+
+    /// <summary>The containers that a host's shutdown has stopped, which its services miss as after a crash.</summary>
+    public static IEnumerable<CrashedContainer> StoppedByShutdown(MeshView view, NodeId host)
+    {
+        ValueArray<string> lines = view.DrainOf(host).Servers;
+        if (lines.IsEmpty)
+        {
+            return [];
+        }
+
+        HashSet<string> running =
+        [
+            .. from one in view.Networks.Values.SelectMany(network => network.Endpoints.Values)
+               where one.Owner == host && one is { IsOnDeadHost: false, HasExited: false }
+               select one.Record.ContainerId,
+        ];
+        return from one in lines.Select(Parse).OfType<CrashedContainer>()
+               where !running.Contains(one.Id)
+               select one with { IsShutDown = true };
+    }
 
     public static CrashedContainer? Parse(string line) =>
         line.Split('\t') is [var id, var name, var code, var network, var services, .. var marks]

@@ -37,11 +37,15 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
     /// <summary>Computed lazily on any thread; a race only repeats the work.</summary>
     private Found Answer => field ??= Find();
 
-    /// <summary>The containers with the smallest rank get the requests.</summary>
-    public static (bool IsOnDeadHost, int Health) RankOf(EndpointView endpoint) =>
-        (endpoint.IsOnDeadHost, endpoint.Record.Health.Rank());
+    /// <summary>The smallest rank gets the requests. A drained container yields only to an equal.</summary>
+    public static (bool IsOnDeadHost, int Health, bool IsDrained) RankOf(EndpointView endpoint) =>
+        (endpoint.IsOnDeadHost, endpoint.Record.Health.Rank(), endpoint.IsDrained);
 
-    public static bool IsReady(EndpointView endpoint) => RankOf(endpoint) == (false, Readiness.Ready);
+    /// <summary>It can serve requests, drained or not.</summary>
+    public static bool IsReady(EndpointView endpoint) => RankOf(endpoint) is (false, Readiness.Ready, _);
+
+    /// <summary>It can take the requests of a drained container.</summary>
+    public static bool IsInRotation(EndpointView endpoint) => IsReady(endpoint) && !endpoint.IsDrained;
 
     public bool Contains(EndpointId id) => IndexOf(id) is var at && at < endpoints.Length && endpoints[at].Id == id;
 
@@ -70,7 +74,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
             new([.. endpoints.Where(one => one.Owner == self)]),
             new([.. endpoints.Where(one => near.Contains(one.Owner))]),
         ];
-        return tiers.FirstOrDefault(tier => tier.HasHealthy, this);
+        return tiers.FirstOrDefault(tier => tier.Readiest.Any(IsInRotation), this);
     }
 
     /// <summary>If two endpoints claim one address, only the winner is returned (R10).</summary>
@@ -79,7 +83,7 @@ public sealed class NamedEndpoints(params ImmutableArray<EndpointView> endpoints
         ImmutableArray<EndpointView> best =
         [
             .. endpoints.Where(one => one.HasAddress && !one.HasExited)
-                .GroupBy(one => IgnoresHealth ? (one.IsOnDeadHost, Readiness.Ready) : RankOf(one))
+                .GroupBy(one => IgnoresHealth ? (one.IsOnDeadHost, Readiness.Ready, false) : RankOf(one))
                 .OrderBy(group => group.Key)
                 .Take(1)
                 .SelectMany(group => group),

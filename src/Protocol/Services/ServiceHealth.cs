@@ -116,6 +116,9 @@ public sealed record ServiceHealth(
             from endpoint in network.Endpoints.Values
             where MeshService.IsServer(endpoint.Record) && endpoint.Name.Length > 0
             where !members.Contains(KeyOf(endpoint))
+
+            // With live-restore, Docker leaves them running at a shutdown. They count as stopped all the same.
+            where !endpoint.IsOnDeadHost || !view.DrainOf(endpoint.Owner).ForShutdown
             select (endpoint, Network: network.Record.Name))
             .DistinctBy(one => KeyOf(one.endpoint))
             .ToLookup(one => (one.endpoint.Name, one.Network), one => one.endpoint);
@@ -142,7 +145,7 @@ public sealed record ServiceHealth(
 
     private static IEnumerable<Crash> CrashesIn(MeshView view) =>
         from host in view.Nodes.Keys
-        from container in CrashedContainer.On(view, host)
+        from container in CrashedContainer.On(view, host).Concat(CrashedContainer.StoppedByShutdown(view, host))
         where view.Networks.Values.Any(network => network.Record.Name == container.Network)
         select (host, container);
 

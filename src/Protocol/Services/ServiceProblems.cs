@@ -116,7 +116,7 @@ public static class ServiceProblems
         {
             { Service: null } => SingleFailed.Raise(health.Subject, (health.Cause, health.Advice)),
             { State: ServiceState.Degraded } => Degraded.Raise(name, (name, health.Ready, health.Cause, health.Advice)),
-            _ when first.State == ContainerState.HostDead =>
+            _ when first.State is ContainerState.HostDead or ContainerState.ShutDown =>
                 Lost.Raise(name, (name, networks, health.Cause, health.Advice)),
             _ => Failed.Raise(name, (name, networks, health.Cause, first.Name)),
         };

@@ -6,6 +6,7 @@ using MeshNet.Diagnostics.Probes;
 using MeshNet.Features.Alerts;
 using MeshNet.Features.Bridges;
 using MeshNet.Features.Clients;
+using MeshNet.Features.Drains;
 using MeshNet.Features.Edges;
 using MeshNet.Features.Egress;
 using MeshNet.Features.Expose;
@@ -27,7 +28,7 @@ namespace MeshNet.Node.Tests.Api;
 internal sealed class FakeControl
     : IMeshControl, IMeshInvitations, IMeshTokens, IMeshClients, IMeshBridges, IMeshIngress, IMeshPolicy, IExposures,
         IImports,
-        IMeshEdges, IWebhookTest, IServiceControl, IMeshTraffic,
+        IMeshEdges, IWebhookTest, IServiceControl, IMeshTraffic, IDrainControl,
         IMeshEgress
 {
     private ImmutableList<Action<MembershipView?>> _watchers = [];
@@ -137,6 +138,16 @@ internal sealed class FakeControl
 
     public Task<TrafficReading> ReadTrafficAsync(TimeSpan countFor, CancellationToken cancellation) => Task.FromResult(
         new TrafficReading(default, [new("c1", "web", new(9, 1), new(9, 2))], [new(new(2), "node2", new(9, 3))]));
+
+    Task<DrainStatus> IDrainControl.StatusAsync(CancellationToken cancellation) => Task.FromResult(
+        new DrainStatus("node1", DrainStatus.ByOperator, [new("ab12", "db", ["shop/db"], null)], 0, 0, ["node2"]));
+
+    Task<string> IDrainControl.DrainAsync(DrainRequest request, CancellationToken cancellation) => Record("drain");
+
+    Task<string> IDrainControl.ResumeAsync(DrainRequest request, CancellationToken cancellation) => Record("resume");
+
+    Task<ReadinessRow> IDrainControl.ReadinessAsync(string container, CancellationToken cancellation) =>
+        Task.FromResult(new ReadinessRow("ab12", container, ReadinessRow.Ready, "listens", 0, Data: ""));
 
     Task<ServiceRow[]> IServiceControl.ListAsync(CancellationToken cancellation) => Task.FromResult<ServiceRow[]>(
         Mesh is { } view

@@ -252,6 +252,9 @@ internal sealed class FakeEdges : IMeshAdapters, IHostDiagnostics
 
     public Task<TraceHalf> TraceAsync(TracePath path, ProberClient prober, CancellationToken cancellation) => throw new InvalidOperationException("this is not asked for here");
 
+    public Task<EngineContainerDetails?> InspectContainerAsync(string container, CancellationToken cancellation) =>
+        Task.FromResult<EngineContainerDetails?>(null);
+
     public Task<string> DescribeEngineAsync(CancellationToken cancellation) => Task.FromResult("version 29.1");
 }
 

@@ -25,6 +25,26 @@ public sealed class ContainerCatalogTests
     }
 
     [Fact]
+    public void A_drained_container_is_hidden_only_while_another_has_its_routes()
+    {
+        EndpointView drained = Endpoint('a', "drained", tier: "web") with { IsDrained = true };
+        (EndpointView Other, string Listed)[] steps =
+        [
+            (Endpoint('b', "other", tier: "web"), "other"),
+            (Endpoint('b', "other", EndpointHealth.Unhealthy, "web"), "drained other"),
+            (Endpoint('b', "other", tier: "wiki"), "drained other"),
+            (Endpoint('b', "other", tier: "web") with { IsDrained = true }, "drained other"),
+            (Endpoint('b', "other", EndpointHealth.Healthy, "web"), "other"),
+            (Endpoint('b', "other", tier: "web") with { IsOnDeadHost = true }, "drained"),
+        ];
+        foreach ((EndpointView other, string listed) in steps)
+        {
+            Follow(View([drained, other]));
+            Assert.Equal(listed, string.Join(' ', _catalog.Current!.Containers.Values.Select(one => one.Name)));
+        }
+    }
+
+    [Fact]
     public void A_proxy_always_sees_the_replica_that_serves()
     {
         (EndpointHealth Old, EndpointHealth New, string Ready)[] update =

@@ -42,6 +42,23 @@ public sealed class ServiceHealthTests
         Assert.Equal([reported with { Host = "" }], ServiceAlerts.AddTo([reported], view, s_members));
     }
 
+    [Theory]
+    [InlineData(true, Severity.Notice, 0)]
+    [InlineData(false, Severity.Critical, 1)]
+    public void A_shutdown_is_posted_only_if_it_takes_the_last_container(bool hasOther, Severity severity, int alerts)
+    {
+        HostDrain drain = new() { ShutdownAt = 1, Servers = [$"{s_crash with { ExitCode = 0 }}"] };
+        MeshView view = ViewOf([s_first with { IsRunning = false }, s_second with { IsRunning = hasOther }]);
+        AttributesRecord attributes = AttributesRecord.None.With(HostDrain.Attribute, $"{drain}");
+        view = view with { Attributes = view.Attributes.SetItem(new(1), attributes) };
+
+        Problem problem = Assert.Single(ProblemsOf(view));
+
+        Assert.Equal(severity, problem.Type.Severity);
+        Assert.Contains("c1 is on host1, which was shut down", problem.Message, StringComparison.Ordinal);
+        Assert.Equal(alerts, ServiceAlerts.AddTo([], view, s_members).Count());
+    }
+
     [Fact]
     public void A_lost_replica_is_a_notice_and_is_not_posted()
     {

@@ -5,7 +5,7 @@ namespace MeshNet.Simulation.Scenarios;
 
 /// <summary>
 /// The shop has a database on two hosts, and a wiki has one under the same name and port on a third. After each drawn
-/// command and power cut, every way of every client must lead to the copy that the operator expects.
+/// command, drain and power cut, every way of every client must lead to the copy that the operator expects.
 /// </summary>
 internal sealed class ServiceWays
 {
@@ -19,6 +19,7 @@ internal sealed class ServiceWays
     private readonly Dictionary<Host, Container> _copies = [];
     private readonly Dictionary<Host, Container> _clients = [];
     private ChooseService _choice = new(Database, ServiceUse.Undecided);
+    private readonly HashSet<Host> _drained = [];
 
     private ServiceWays(int nodes, ulong seed)
     {
@@ -88,6 +89,9 @@ internal sealed class ServiceWays
     /// <summary>A host that was off during a choice must have it before its first client can ask.</summary>
     private void PlayRound(SplitMix64 random)
     {
+        Host toggled = _stage.Hosts[random.Next(2)];
+        bool wasDrained = !_drained.Add(toggled) && _drained.Remove(toggled);
+        Stage.Ask<Acknowledged>(toggled, wasDrained ? new Resume([]) : new Drain([]));
         Host? off = random.Next(2) == 0 ? _stage.Hosts[random.Next(_stage.Hosts.Count)] : null;
         off?.LosePower();
         _stage.Pass(random.Next(2) == 0 ? 10 : 20_000);
@@ -103,11 +107,14 @@ internal sealed class ServiceWays
         off.Start();
         off.Engine.Start();
         _stage.Until(s_bound, () => Resolve(off, "db").Length > 0 ? null : $"db does not resolve on {off.Name}");
-        bool isRight = !Resolve(off, "db").Except(Expected(off).Select(AddressOn)).Any();
+        bool isRight = !Resolve(off, "db").Except(Chosen(off).Select(AddressOn)).Any();
         Stage.Require(isRight, "I20", $"the first answer after the boot of {off.Name} ignores {_choice}");
     }
 
-    private Host[] Expected(Host client) => _choice.Use switch
+    private Host[] Expected(Host client) =>
+        Chosen(client).Except(_drained).ToArray() is [_, ..] others ? others : Chosen(client);
+
+    private Host[] Chosen(Host client) => _choice.Use switch
     {
         ServiceUse.All => [.. _copies.Keys],
         ServiceUse.Host => [.. _copies.Keys.Where(host => host.Id == _choice.Host)],

@@ -1,14 +1,13 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using MeshNet.Cli;
 
-namespace MeshNet.Node.Commands;
+namespace MeshNet.Cli;
 
 /// <summary>
 /// The output of a command that may cut its own terminal's connection. Until it is disposed of, neither the hang-up
 /// nor a failed write ends the command halfway.
 /// </summary>
-internal sealed class HangUpProofWriter(TextWriter output) : TextWriter(CultureInfo.InvariantCulture)
+public sealed class HangUpProofWriter(TextWriter output) : TextWriter(CultureInfo.InvariantCulture)
 {
     private readonly PosixSignalRegistration _hangUp =
         PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);

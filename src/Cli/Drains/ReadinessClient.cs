@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using MeshNet.Contracts;
+using MeshNet.Contracts.Client;
+using MeshNet.Hocon;
+
+namespace MeshNet.Cli.Drains;
+
+/// <summary>Waits until containers of this host can take requests.</summary>
+/// <param name="progress">Gets a line whenever a container's state changes.</param>
+public sealed class ReadinessClient(DaemonClient daemon, TextWriter progress)
+{
+    /// <exception cref="CliException">There is no such container.</exception>
+    public Task<ReadinessRow> ReadAsync(string container, CancellationToken cancellation) =>
+        container.Trim('.').Length > 0
+            ? daemon.GetAsync(
+                $"/meshnet/readiness/{Uri.EscapeDataString(container)}", ModelJson.Default.ReadinessRow, cancellation)
+            : throw new CliException($"'{container}' is not a container's name: see 'docker ps'");
+
+    /// <param name="containers">As they were last seen. A later restart counts as an exit.</param>
+    /// <exception cref="CliException">One has exited, or is not ready in time.</exception>
+    public async Task<ReadinessRow[]> WaitAsync(
+        ReadinessRow[] containers, TimeSpan timeout, CancellationToken cancellation)
+    {
+        long began = Stopwatch.GetTimestamp();
+        string[] shown = [];
+        while (true)
+        {
+            ReadinessRow[] rows = await ReadRunningAsync(containers, cancellation);
+            string[] lines = [.. rows.Select(Describe)];
+            Array.ForEach([.. lines.Except(shown)], progress.WriteLine);
+            shown = lines;
+            if (Array.Find(rows, row => row.State != ReadinessRow.Ready) is not { } late)
+            {
+                return rows;
+            }
+
+            if (Stopwatch.GetElapsedTime(began) >= timeout)
+            {
+                throw new CliException($"{late.Name} {late.Reason} after {Durations.Format(timeout)}");
+            }
+
+            await Task.Delay(DrainClient.PollInterval, cancellation);
+        }
+
+        static string Describe(ReadinessRow row) =>
+            row.State == ReadinessRow.Ready ? $"{row.Name} {row.Reason}" : $"waiting: {row.Name} {row.Reason}";
+    }
+
+    /// <inheritdoc cref="WaitAsync"/>
+    public async Task<ReadinessRow[]> ReadRunningAsync(ReadinessRow[] containers, CancellationToken cancellation)
+    {
+        List<ReadinessRow> rows = [];
+        foreach (ReadinessRow former in containers)
+        {
+            ReadinessRow row = await ReadAsync(former.Id, cancellation);
+            rows.Add(row switch
+            {
+                { State: ReadinessRow.Stopped } => throw new CliException($"{row.Name} {row.Reason}"),
+                _ when row.Restarts > former.Restarts => throw new CliException($"{row.Name} has exited"),
+                _ => row,
+            });
+        }
+
+        return [.. rows];
+    }
+}
