@@ -56,12 +56,27 @@ internal sealed class BlockRunner(DockerLab lab)
 
     private Task Run(Block block, LabHost host, string text) => block.Language switch
     {
+        "sh" when text == "sudo reboot" => Reboot(host),
+        "sh" when text == "lab/crash" => Script("crash", host),
         "sh" => Succeeds(block, () => Shell(host, text)),
         "console" => Prints(block, host, text),
         "hocon" => Succeeds(block, () => Shell(host, "cat >check.conf; meshnet config check check.conf", text)),
         "nft" => Succeeds(block, () => Shell(host, "nft --check --file -", text)),
         _ => throw new InvalidOperationException($"{block.Place}: nobody knows how to run '{block.Language}' (see DocsTests)"),
     };
+
+    private async Task Reboot(LabHost host)
+    {
+        // As in the unit, connections that outlast the drain do not stop the reboot.
+        CommandResult drain = await host.MeshNet("node", "drain", "--shutdown", "--timeout", "30s");
+        Assert.StartsWith("draining ", drain.Stdout, StringComparison.Ordinal);
+        await Script("stop", host, LabHost.DockerDaemon);
+        await Script("crash", host);
+        await Script("boot", host);
+    }
+
+    private async Task Script(string name, LabHost host, params string[] arguments) =>
+        _ = (await lab.Script(name, [$"{host.Number}", .. arguments])).Output;
 
     private Task Succeeds(Block block, Func<Task<CommandResult>> command) => Becomes(block, command, result => result.Ok);
 

@@ -47,9 +47,15 @@ public sealed class DocsLab : IAsyncLifetime
     /// <summary>Does what a document says, block by block.</summary>
     /// <param name="document">Its path in the repository.</param>
     /// <returns>What its commands have printed.</returns>
-    public async Task<string> Follow(string document)
+    public async Task<string> Follow(string document, params (string Shown, string Used)[] standIns)
     {
-        Block[] blocks = [.. BlocksOf(document).Where(block => block.Runs)];
+        Block[] blocks =
+        [
+            .. from block in BlocksOf(document)
+               where block.Runs
+               let text = standIns.Aggregate(block.Text, (known, one) => known.Replace(one.Shown, one.Used))
+               select block with { Text = text },
+        ];
         Assert.NotEmpty(blocks);
         if (!blocks.All(block => block.IsSyntaxCheck))
         {

@@ -20,6 +20,7 @@ namespace MeshNet.Lab.Tests.Documents;
 /// Blocks of the guides for moving from other networks run only with --long.
 /// What a document takes as given stands in blocks too, in comments, where readers do not see it. A document that shows `meshnet init` begins
 /// on hosts that are in no mesh, any other one with all of them in one. MNET1-… is the mesh's token.
+/// A block with only `sudo reboot` reboots its host in systemd's order, and one with only `lab/crash` cuts its power.
 /// </summary>
 [Trait("Category", "Lab")]
 public sealed class DocsTests(DocsLab lab) : IClassFixture<DocsLab>
@@ -36,7 +37,7 @@ public sealed class DocsTests(DocsLab lab) : IClassFixture<DocsLab>
             .Select(path => Path.GetRelativePath(Root, path))
             .Except(DiscoveryGuideTests.Guides)
             .Except(SetUpGuideTests.Guides)
-            .Except([HomeTutorialTests.Page, TwoSitesRecipeTests.Page])
+            .Except([HomeTutorialTests.Page, ProductionTutorialTests.Page, TwoSitesRecipeTests.Page])
             .Where(path => DocsLab.BlocksOf(path).Any(block => block.Runs))
             .Order(StringComparer.Ordinal),
     ];

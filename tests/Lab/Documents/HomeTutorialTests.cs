@@ -44,6 +44,17 @@ public sealed class HomeTutorialTests
 
             await ThePhoneOpensThePrivatePage(docs.Lab, printed);
             await Task.WhenAll(DocsLab.HasNoProblem(home1), DocsLab.HasNoProblem(home2));
+
+            await MakeTraefikImage(home2, authority: visitor);
+            Directory.CreateDirectory($"{home2.Root}/root/proxy");
+            File.Copy($"{home1.Root}/root/proxy/compose.yaml", $"{home2.Root}/root/proxy/compose.yaml");
+            await Shell(home2, "cd /root/proxy; docker compose up -d");
+            _ = (await docs.Lab.Script("crash", [$"{home1.Number}"])).Output;
+            await Eventually.Prints(
+                "the second proxy takes over",
+                () => visitor.Exec("curl", "-ksS", "-m", "3", "https://shop.example.com/"),
+                IsPage,
+                TimeSpan.FromSeconds(60));
         });
 
     private static async Task ThePhoneOpensThePrivatePage(DockerLab lab, string printed)

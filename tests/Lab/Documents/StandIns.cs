@@ -54,6 +54,13 @@ internal static class StandIns
         echo cacert=/tmp/root.pem >/root/.curlrc
         """);
 
+    public static Task MakeTraefikImage(LabHost host) => Shell(host, $"""
+        docker create --name seed lab
+        docker cp --follow-link {TraefikFactAttribute.Program} seed:/bin/traefik
+        docker commit --change 'ENTRYPOINT ["traefik"]' seed traefik
+        docker rm seed
+        """);
+
     /// <summary>The image asks Pebble instead of Let's Encrypt, so the guide's command runs unchanged.</summary>
     public static Task MakeTraefikImage(LabHost host, LabHost authority)
     {
