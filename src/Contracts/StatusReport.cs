@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Contracts;
 
@@ -83,6 +84,10 @@ public sealed record StatusReport(
             NoticeDetails = [.. isNotice[true]],
         };
     }
+
+    /// <summary>The hosts whose absence is no problem yet, because they have announced their shutdown.</summary>
+    public string[] ShutDownHosts() =>
+        [.. NoticeDetails.Where(one => one.Code == MemberProblems.ShutDown.Code).Select(one => one.Subject)];
 
     public StatusReport WithoutPrivateNotices()
     {

@@ -39,7 +39,7 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     public async Task A_host_shows_as_drained_or_shut_down()
     {
         _mesh.Drain(_mesh.Members[0], new() { ByOperator = true });
-        _mesh.Drain(_mesh.Dead, new() { ShutdownAt = 1 });
+        _mesh.Drain(_mesh.Dead, new() { ForShutdown = true });
 
         ILocator hosts = (await browser.OpenAsync(_mesh)).Locator("#host-list");
 

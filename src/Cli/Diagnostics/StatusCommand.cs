@@ -1,7 +1,6 @@
 using System.CommandLine;
 using MeshNet.Contracts;
 using MeshNet.Contracts.Client;
-using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Cli.Diagnostics;
 
@@ -86,13 +85,7 @@ public static class StatusCommand
     /// <summary>A silent host is no fault while the others excuse it, because it has announced its shutdown.</summary>
     private static void Evaluate(ImmutableArray<HostReply<StatusReport>> replies)
     {
-        HashSet<string> excused =
-        [
-            .. from reply in replies
-               from notice in reply.Answer?.NoticeDetails ?? []
-               where notice.Code == MemberProblems.ShutDown.Code
-               select notice.Subject,
-        ];
+        HashSet<string> excused = [.. replies.SelectMany(reply => reply.Answer?.ShutDownHosts() ?? [])];
         AllHosts.Evaluate(
             replies.RemoveAll(reply => reply.Answer is null && excused.Contains(reply.Host)),
             status => status.Problems.IsEmpty);

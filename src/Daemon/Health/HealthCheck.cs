@@ -17,7 +17,8 @@ namespace MeshNet.Daemon.Health;
 /// Lists a daemon's problems. Most parts report theirs as they arise; this adds those that are polled, because they follow from the replicated state, which changes far
 /// more often than it is looked at, or from a part that cannot speak for itself, such as a stuck actor.
 /// </summary>
-internal sealed class HealthCheck(DaemonContext context)
+/// <param name="absence">How long a host has been unreachable.</param>
+internal sealed class HealthCheck(DaemonContext context, Func<NodeId, TimeSpan> absence)
 {
     private readonly ProblemReporter _polled = new(context.System);
 
@@ -60,7 +61,7 @@ internal sealed class HealthCheck(DaemonContext context)
     private IEnumerable<Problem> OfHosts(MeshView view, MembershipView members) =>
     [
         .. MeshProblems.OfRejoined(view, members),
-        .. MemberProblems.OfShutDown(members, view, DateTimeOffset.UtcNow),
+        .. MemberProblems.OfShutDown(members, view, absence),
         .. OfServices(view, members),
     ];
 

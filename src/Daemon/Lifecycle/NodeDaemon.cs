@@ -44,8 +44,8 @@ public sealed class NodeDaemon : IMeshControl, IBootstrapSteps, IAsyncDisposable
     public NodeDaemon(DaemonContext context, IActorRef plugin)
     {
         _context = context;
-        _health = new HealthCheck(context);
         _presence = new MeshPresence(context, plugin);
+        _health = new HealthCheck(context, host => _presence.Inside?.LastSeen.AbsenceOf(host) ?? TimeSpan.Zero);
         _entry = new MeshEntry(context, _presence);
         _removal = new NodeRemoval(context.Times, _presence);
         _invitations = new InvitationIssuer(context, _presence);

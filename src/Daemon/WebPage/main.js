@@ -125,8 +125,11 @@ function describeFacts() {
 
 /** A host's silence shows in the facts some seconds before any host reports it as a problem. */
 function silence() {
-  const count = status ? status.NodesKnown - status.NodesAlive : 0;
-  const silent = nodes.filter(node => ['suspect', 'dead'].includes(node.Status)).map(node => node.Name);
+  // A host that has announced its shutdown is only a notice at first.
+  const excused = (status?.NoticeDetails ?? []).filter(one => one.Code === 'host-unreachable').map(one => one.Subject);
+  const count = status ? status.NodesKnown - status.NodesAlive - excused.length : 0;
+  const silent = nodes.filter(node => ['suspect', 'dead'].includes(node.Status) && !excused.includes(node.Name))
+    .map(node => node.Name);
   return count > 0 ? [{ Text: `No answer from ${names(silent) ?? plural(count, 'host')}`, Hosts: [status.Node] }] : [];
 }
 

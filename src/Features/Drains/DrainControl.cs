@@ -65,8 +65,7 @@ internal sealed class DrainControl(IMeshAccess mesh) : IDrainControl
 
         MeshView view = await ViewAsync(cancellation);
         EndpointRecord[] containers = [.. request.Containers.Select(name => FindRunning(view, name))];
-        long? shutdownAt = request.Shutdown ? DateTimeOffset.UtcNow.ToUnixTimeSeconds() : null;
-        Drain drain = new([.. containers.Select(one => one.ContainerId)], shutdownAt);
+        Drain drain = new([.. containers.Select(one => one.ContainerId)], request.Shutdown);
         await mesh.AskAsync<Acknowledged>(drain, cancellation);
         return $"draining {Describe(view, containers)}";
     }

@@ -25,12 +25,12 @@ public static class DrainsFeature
         "meshnet.hosts.drained",
         $"The hosts that the operator has drained, and those that shut down in the last {HostDrain.AbsenceMinutesMax} "
             + "minutes and are not back.",
-        now => now.Told?.View is { } view ? Count([.. view.Nodes.Keys.Select(view.DrainOf)]) : []);
+        now => now.Told?.View is { } view ? Count(view, now.Status) : []);
 
-    private static Values Count(HostDrain[] drains) => new()
+    private static Values Count(MeshView view, StatusReport status) => new()
     {
-        { drains.Count(one => one.ByOperator), "reason", DrainStatus.ByOperator },
-        { drains.Count(one => one.ExcusesAbsence(DateTimeOffset.UtcNow)), "reason", DrainStatus.ForShutdown },
+        { view.Nodes.Keys.Count(host => view.DrainOf(host).ByOperator), "reason", DrainStatus.ByOperator },
+        { status.ShutDownHosts().Length, "reason", DrainStatus.ForShutdown },
     };
 
     /// <summary>Even the two that only read need a credential over TCP, because they make Docker work.</summary>

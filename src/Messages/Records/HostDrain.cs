@@ -18,10 +18,8 @@ public sealed record HostDrain
     /// <summary>The operator has drained the host, which lasts until the operator resumes it.</summary>
     public bool ByOperator { get; init; }
 
-    /// <summary>When the host began to shut down, in Unix seconds by its own clock; null once it is back.</summary>
-    public long? ShutdownAt { get; init; }
-
-    public bool ForShutdown => ShutdownAt is not null;
+    /// <summary>The host is shutting down, or has not come back from that yet.</summary>
+    public bool ForShutdown { get; init; }
 
     /// <summary>The ids of the containers that are drained by themselves, until they stop.</summary>
     public ValueArray<string> Containers { get; init; } = [];
@@ -42,11 +40,10 @@ public sealed record HostDrain
 
         ILookup<string, string> lines =
             text.Split('\n').Select(line => line.Split(' ', 2)).ToLookup(words => words[0], words => words[^1]);
-        bool hasTime = long.TryParse(lines[Shutdown].FirstOrDefault(), CultureInfo.InvariantCulture, out long time);
         return new()
         {
             ByOperator = lines.Contains(Operator),
-            ShutdownAt = hasTime ? time : null,
+            ForShutdown = lines.Contains(Shutdown),
             Containers = [.. lines[Container]],
             Servers = [.. lines[Ran]],
         };
@@ -57,9 +54,8 @@ public sealed record HostDrain
 
     public bool Covers(string containerId) => IsWhole || Containers.Contains(containerId);
 
-    /// <summary>Whether it is no problem that the host is off. A wrong clock cannot make that last.</summary>
-    public bool ExcusesAbsence(DateTimeOffset now) =>
-        ShutdownAt is { } at && Math.Abs(now.ToUnixTimeSeconds() - (double)at) < AbsenceMinutesMax * 60;
+    /// <summary>Whether it is no problem that the host has been off for this long.</summary>
+    public bool Excuses(TimeSpan absence) => ForShutdown && absence.TotalMinutes < AbsenceMinutesMax;
 
     /// <summary>The attribute's value; empty if nothing is drained.</summary>
     public override string ToString()
@@ -67,7 +63,7 @@ public sealed record HostDrain
         IEnumerable<string> lines =
         [
             ByOperator ? Operator : "",
-            ForShutdown ? $"{Shutdown} {ShutdownAt}" : "",
+            ForShutdown ? Shutdown : "",
             .. Containers.Select(id => $"{Container} {id}"),
             .. Servers.Select(line => $"{Ran} {line}"),
         ];

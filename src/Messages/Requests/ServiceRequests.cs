@@ -9,8 +9,8 @@ public sealed record ServiceChosen(ServiceChoice Choice, ImmutableArray<NodeId> 
 
 /// <summary>Takes this host or some of its containers out of rotation. Answer: <see cref="Acknowledged"/>.</summary>
 /// <param name="Containers">Their ids; none for the whole host.</param>
-/// <param name="ShutdownAt">With it, the host resumes by itself once its daemon and Docker have started again.</param>
-public sealed record Drain(ValueArray<string> Containers, long? ShutdownAt = null) : IMeshRequest;
+/// <param name="ForShutdown">The host resumes by itself once its daemon and Docker have started again.</param>
+public sealed record Drain(ValueArray<string> Containers, bool ForShutdown = false) : IMeshRequest;
 
 /// <summary>Undoes a <see cref="Drain"/>. Answer: <see cref="Acknowledged"/>.</summary>
 /// <inheritdoc cref="Drain"/>

@@ -92,10 +92,11 @@ public static class MemberProblems
         Help = "A new host is refused, because the mesh has as many hosts as the setting `membership.members-max` allows. Remove hosts that are gone.",
     };
 
-    public static IEnumerable<Problem> OfShutDown(MembershipView members, MeshView view, DateTimeOffset now) =>
+    public static IEnumerable<Problem> OfShutDown(
+        MembershipView members, MeshView view, Func<NodeId, TimeSpan> absence) =>
         from member in members.Members.Values
         where member.Status is MemberStatus.Suspect or MemberStatus.Dead
-        where view.DrainOf(member.Id).ExcusesAbsence(now)
+        where view.DrainOf(member.Id).Excuses(absence(member.Id))
         select ShutDown.Raise(member.Name, member.Name);
 
     public static IEnumerable<Problem> OfQuarantined(MembershipView view) =>

@@ -28,7 +28,7 @@ internal sealed class DrainService(MeshContext context)
         HostDrain own = Own;
         HostDrain drain = asked switch
         {
-            { ShutdownAt: { } time } => own with { ShutdownAt = time, Servers = [.. ServersHere(view)] },
+            { ForShutdown: true } => own with { ForShutdown = true, Servers = [.. ServersHere(view)] },
             { Containers.IsEmpty: true } => own with { ByOperator = true },
             _ => own with { Containers = [.. own.Containers.Union(asked.Containers)] },
         };
@@ -39,7 +39,7 @@ internal sealed class DrainService(MeshContext context)
             return;
         }
 
-        _isShuttingDown |= asked.ShutdownAt is not null;
+        _isShuttingDown |= asked.ForShutdown;
         Answer(request, drain);
     }
 
@@ -66,7 +66,7 @@ internal sealed class DrainService(MeshContext context)
         HostDrain drain = context.Table.DrainOf(context.Self);
         if (drain.ForShutdown && _hasHeardDocker && !_isShuttingDown)
         {
-            Write(Own with { ShutdownAt = null, Servers = [] });
+            Write(Own with { ForShutdown = false, Servers = [] });
         }
 
         if (!drain.Containers.IsEmpty)

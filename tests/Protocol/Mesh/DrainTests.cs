@@ -6,8 +6,6 @@ namespace MeshNet.Protocol.Tests.Mesh;
 
 public sealed class DrainTests
 {
-    private const long Noon = 1_800_000_000;
-
     private readonly StateMachineCluster _cluster = new(3);
     private readonly NetworkId _demo;
 
@@ -76,7 +74,7 @@ public sealed class DrainTests
     public void A_shutdown_ends_when_the_next_daemon_has_heard_from_Docker(bool isDrainedByOperator, string afterwards)
     {
         _cluster.Ask<Acknowledged>(0, isDrainedByOperator ? new Drain([]) : new Resume([]));
-        _cluster.Ask<Acknowledged>(0, new Drain([], Noon));
+        _cluster.Ask<Acknowledged>(0, new Drain([], ForShutdown: true));
         List(0, "old");
         Assert.Equal(["other"], Serving);
 
@@ -92,11 +90,11 @@ public sealed class DrainTests
     [InlineData(0, true)]
     [InlineData(14, true)]
     [InlineData(15, false)]
-    [InlineData(-60, false)]
-    public void A_shutdown_excuses_a_host_for_a_quarter_of_an_hour(int minutes, bool isExcused) => Assert.Equal(
-        isExcused,
-        new HostDrain { ShutdownAt = Noon }
-            .ExcusesAbsence(DateTimeOffset.FromUnixTimeSeconds(Noon + (60 * minutes))));
+    public void A_shutdown_excuses_a_host_for_a_quarter_of_an_hour(int minutes, bool isExcused)
+    {
+        Assert.Equal(isExcused, new HostDrain { ForShutdown = true }.Excuses(TimeSpan.FromMinutes(minutes)));
+        Assert.False(new HostDrain { ByOperator = true }.Excuses(TimeSpan.FromMinutes(minutes)));
+    }
 
     private void Run(int host, string name)
     {
@@ -133,13 +131,12 @@ public sealed class HostDrainFuzzTests
     {
         foreach (System.Random random in Fuzz.Rounds())
         {
-            byte[] damaged = Fuzz.Damage(random, "operator\nshutdown 1800000000\ncontainer abc"u8);
+            byte[] damaged = Fuzz.Damage(random, "operator\nshutdown\ncontainer abc"u8);
             HostDrain drain = HostDrain.Parse(Encoding.UTF8.GetString(damaged));
 
             HostDrain again = HostDrain.Parse($"{drain}");
 
             Assert.Equal(drain, again);
-            Assert.True(drain.ForShutdown || !drain.ExcusesAbsence(DateTimeOffset.UnixEpoch));
         }
     }
 }

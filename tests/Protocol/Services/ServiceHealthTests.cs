@@ -47,7 +47,7 @@ public sealed class ServiceHealthTests
     [InlineData(false, Severity.Critical, 1)]
     public void A_shutdown_is_posted_only_if_it_takes_the_last_container(bool hasOther, Severity severity, int alerts)
     {
-        HostDrain drain = new() { ShutdownAt = 1, Servers = [$"{s_crash with { ExitCode = 0 }}"] };
+        HostDrain drain = new() { ForShutdown = true, Servers = [$"{s_crash with { ExitCode = 0 }}"] };
         MeshView view = ViewOf([s_first with { IsRunning = false }, s_second with { IsRunning = hasOther }]);
         AttributesRecord attributes = AttributesRecord.None.With(HostDrain.Attribute, $"{drain}");
         view = view with { Attributes = view.Attributes.SetItem(new(1), attributes) };
