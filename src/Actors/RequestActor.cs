@@ -1,5 +1,3 @@
-using MeshNet.Protocol.Containers;
-
 namespace MeshNet.Actors;
 
 /// <summary>
@@ -20,6 +18,9 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
 
     /// <summary>The code of the last refusal; null if there was none.</summary>
     protected RefusalCode? Refusal { get; private set; }
+
+    /// <summary>The last request got no answer in time.</summary>
+    protected bool HasTimedOut { get; private set; }
 
     protected override void PreStart() => Begin();
 
@@ -54,6 +55,7 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
         TimeSpan limit = timeout ?? defaultTimeout;
         Action<string> fail = otherwise ?? Fail;
         _requests++;
+        HasTimedOut = false;
         Timers.StartSingleTimer(TimeoutTimer, new TimedOut(), limit);
         Become(() =>
         {
@@ -64,33 +66,88 @@ public abstract class RequestActor(TimeSpan defaultTimeout) : MatchingActor, IWi
                 fail(refused.Reason);
             });
             Receive<Status.Failure>(failure => fail(failure.Cause.Message));
-            Receive<TimedOut>(_ => fail($"no answer from {whom} within {limit.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log"));
+            Receive<TimedOut>(_ =>
+            {
+                HasTimedOut = true;
+                fail($"no answer from {whom} within {limit.TotalSeconds:0.#} s: see 'meshnet status' and the daemon's log");
+            });
         });
     }
 
-    /// <summary>Continues once every one of the <see cref="MeshActors.JoinHooks"/> has agreed.</summary>
-    protected void AskJoinHooks(MeshActors mesh, Func<MeshView, ContainerJoining> question, Action then)
+    /// <summary>Executes steps that are written from top to bottom, and then stops the actor.</summary>
+    protected void Run(IEnumerable<Step> steps) => Sequence(steps)(Finish);
+
+    protected static Step Sequence(IEnumerable<Step> steps) => then =>
     {
-        if (mesh.JoinHooks.IsEmpty)
-        {
-            then();
-            return;
-        }
+        IEnumerator<Step> remaining = steps.GetEnumerator();
+        Advance();
 
-        Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => AskFrom(0, question(view)));
-
-        void AskFrom(int hook, ContainerJoining joining)
+        void Advance()
         {
-            Action next = hook + 1 < mesh.JoinHooks.Length ? () => AskFrom(hook + 1, joining) : then;
-            Ask<Acknowledged>(mesh.JoinHooks[hook], joining, _ => next());
+            Step next = remaining.MoveNext() ? remaining.Current : _ => then();
+            next(Advance);
         }
+    };
+
+    /// <summary>A request whose refusal fails the operation.</summary>
+    protected Step Ask<T>(IActorRef target, object question, out Answer<T> answer)
+    {
+        Answer<T> result = answer = new();
+        return then => Ask(target, question, result.Succeeding(then));
     }
+
+    /// <summary>A request whose refusal is an answer.</summary>
+    protected Step TryAsk<T>(IActorRef target, object question, out Answer<T> answer)
+    {
+        Answer<T> result = answer = new();
+        return then => Ask(target, question, result.Succeeding(then), result.Failing(then));
+    }
+
+    /// <summary>Waits for a task, whose failure is an answer.</summary>
+    protected Step TryAwait<T>(string whom, Task<T> task, out Answer<T> answer, TimeSpan? timeout = null)
+    {
+        Answer<T> result = answer = new();
+        return then =>
+        {
+            task.PipeTo(NextReply, success: value => new Completed<T>(value));
+            Await<Completed<T>>(whom, done => result.Succeeding(then)(done.Value), result.Failing(then), timeout);
+        };
+    }
+
+    /// <summary>Fails the operation, so that no further step follows.</summary>
+    protected Step Abort(string reason) => _ => Fail(reason);
 
     protected void Finish() => Context.Stop(Self);
 
     protected override bool AroundReceive(Receive receive, object message) =>
         message is not Reply reply ? base.AroundReceive(receive, message)
         : reply.Request == _requests && base.AroundReceive(receive, reply.Message);
+
+    /// <summary>One step of an operation. It calls its argument if the next step is to follow.</summary>
+    protected delegate void Step(Action then);
+
+    /// <summary>The outcome of a step, from the time that the next one runs.</summary>
+    protected sealed class Answer<T>
+    {
+        public T Value { get; private set; } = default!;
+
+        /// <summary>Null if the step has succeeded.</summary>
+        public string? Error { get; private set; }
+
+        public Action<T> Succeeding(Action then) => value =>
+        {
+            Value = value;
+            then();
+        };
+
+        public Action<string> Failing(Action then) => reason =>
+        {
+            Error = reason;
+            then();
+        };
+    }
+
+    private sealed record Completed<T>(T Value);
 
     private sealed record TimedOut;
 

@@ -12,8 +12,8 @@ public sealed class Cycles
             + "Replication Requests Views Wire",
         ["Protocol"] = "Bridges Clients Endpoints Epochs Expose Ipam Keys Membership Mesh Networks Ownership "
             + "Replication",
-        ["Actors"] = ". Dns Docker/Local Driver Expose Firewall GatewayBridge Gossip Membership MeshNode Paths "
-            + "Transport Transport/Sealing",
+        ["Actors"] = ". Dns Driver Expose Firewall GatewayBridge Gossip Membership MeshNode Paths Transport "
+            + "Transport/Sealing",
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];

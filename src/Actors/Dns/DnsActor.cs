@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Protocol;
@@ -31,7 +30,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private readonly ProblemReporter _problems = new(Context.System);
     private readonly RepairLog _dnsRepairs;
     private readonly RepairLog _virtualIpRepairs;
-    private RunningContainers _running = RunningContainers.None;
     private LocalContainers _containers = LocalContainers.None;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
@@ -48,11 +46,10 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         Receive<ServeSandbox>(OnServe);
         Receive<ReleaseSandbox>(OnRelease);
         Receive<LinkNames>(OnLinked);
-        Receive<RunningContainers>(OnRunning);
         Receive<LocalContainers>(containers => OnContainers(containers.WithUnattached()));
         Receive<ExitResolvers>(OnExits);
         Receive<ContainerJoining>(OnJoining);
-        Receive<ProcessHeld>(OnHeld);
+        Receive<ContainerHeld>(OnHeld);
         Receive<CheckHealth>(_ => OnCheckHealth());
         Receive<Drifted>(OnDrifted);
         Receive<Applied>(OnApplied);
@@ -74,7 +71,6 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         IActorRef self = Self;
         _servers.WatchRules(path => self.Tell(new Drifted(path), ActorRefs.NoSender));
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        Context.System.EventStream.Subscribe<RunningContainers>(Self);
         Context.System.EventStream.Subscribe<ExitResolvers>(Self);
         Context.SubscribeToContainers();
         Timers.StartPeriodicTimer(nameof(CheckHealth), new CheckHealth(), s_healthInterval);
@@ -142,6 +138,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     private void OnContainers(LocalContainers containers)
     {
         ImmutableSortedDictionary<EndpointId, EndpointSandbox> former = _containers.Sandboxes;
+        EngineDns formerDns = _containers.Dns;
         _containers = containers;
         _lookups.Follow(containers);
         _servers.WatchLookups(LookupObserver.AllOf(containers, Context.System.EventStream));
@@ -156,6 +153,10 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             [.. moved.Select(containers.Sandboxes.GetValueOrDefault).OfType<EndpointSandbox>().Select(Want)];
         FollowLists();
         changed.ForEach(Advance);
+        if (containers.Dns != formerDns)
+        {
+            FollowEngine(containers.Dns, formerDns);
+        }
     }
 
     private void OnExits(ExitResolvers exits)
@@ -210,15 +211,16 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     }
 
     /// <summary>If no server starts, the hold ends by its own timeout.</summary>
-    private void OnHeld(ProcessHeld held)
+    private void OnHeld(ContainerHeld held)
     {
-        if (_sandboxes.Values.FirstOrDefault(one => one.Endpoints.ContainsKey(held.StandIn)) is not { } sandbox)
+        EndpointId standIn = LocalContainers.StandInOf(held.Id);
+        if (_sandboxes.Values.FirstOrDefault(one => one.Endpoints.ContainsKey(standIn)) is not { } sandbox)
         {
-            held.Process.Dispose();
+            Sender.Tell(Acknowledged.Instance);
             return;
         }
 
-        sandbox.Held = held.Process;
+        sandbox.Holder = Sender;
         Advance(sandbox);
     }
 
@@ -281,10 +283,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         return sandbox;
     }
 
-    private void OnRunning(RunningContainers running)
+    private void FollowEngine(EngineDns running, EngineDns former)
     {
-        RunningContainers former = _running;
-        _running = running;
         foreach (Sandbox sandbox in _sandboxes.Values.ToList())
         {
             bool usesLocalNames = sandbox.Container is not { IsPending: false, LocalNetworks.IsEmpty: true };
@@ -307,14 +307,14 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
             }
         }
 
-        _problems.Report(_health.Problems(_sandboxes.Values, _running, _containers));
+        _problems.Report(_health.Problems(_sandboxes.Values, _containers));
     }
 
     /// <summary>Takes the engine's report on the sandbox's container.</summary>
     /// <returns>Whether there is a new one.</returns>
     private bool TakeReport(Sandbox sandbox)
     {
-        if (sandbox.Endpoints.Keys.Select(_running.ByEndpoint.GetValueOrDefault).FirstOrDefault(found => found is not null) is not { } container
+        if (sandbox.Endpoints.Keys.Select(_containers.Dns.ByEndpoint.GetValueOrDefault).FirstOrDefault(found => found is not null) is not { } container
             || ReferenceEquals(container, sandbox.Container))
         {
             return false;
@@ -397,8 +397,8 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
                 if (sandbox.Lookups is null || !Queue.IsRunning(path))
                 {
                     Answer(sandbox.AwaitingServer, Acknowledged.Instance);
-                    sandbox.Held?.Dispose();
-                    sandbox.Held = null;
+                    sandbox.Holder?.Tell(Acknowledged.Instance);
+                    sandbox.Holder = null;
                 }
 
                 break;
@@ -414,7 +414,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
         sandbox.State = SandboxState.Starting;
         sandbox.ServedPlace = sandbox.Place;
         sandbox.Start = new CancellationTokenSource();
-        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _running, _containers), sandbox.Start.Token);
+        sandbox.Starting = _servers.StartAsync(sandbox.Place, _tables.Table(sandbox, _containers), sandbox.Start.Token);
         Await(sandbox.Starting, server => new Started(path, server), cause => new StartFailed(path, cause));
     }
 
@@ -445,7 +445,7 @@ public sealed class DnsActor : WorkQueueActor, IBlocks
     {
         if (sandbox.Server is { } server)
         {
-            NameTable table = _tables.Table(sandbox, _running, _containers);
+            NameTable table = _tables.Table(sandbox, _containers);
             server.Publish(table);
             sandbox.VirtualIps = table.VirtualIps;
         }

@@ -14,8 +14,7 @@ internal sealed class DnsHealth
     public About LogFieldsOf(Sandbox sandbox) =>
         new(Container: _own.All.Select(own => own.Endpoint).FirstOrDefault(endpoint => sandbox.Endpoints.ContainsKey(endpoint.Id))?.Name);
 
-    public IEnumerable<Problem> Problems(
-        IEnumerable<Sandbox> sandboxes, RunningContainers running, LocalContainers local)
+    public IEnumerable<Problem> Problems(IEnumerable<Sandbox> sandboxes, LocalContainers local)
     {
         ILookup<EndpointId, Sandbox> byEndpoint = sandboxes.SelectMany(sandbox => sandbox.Endpoints.Keys, (sandbox, endpoint) => (sandbox, endpoint))
             .ToLookup(pair => pair.endpoint, pair => pair.sandbox);
@@ -25,7 +24,7 @@ internal sealed class DnsHealth
             where sandbox.Status.Error is not null
             select DnsProblems.Missing.Raise(container.Name, (container.Name, sandbox.Status.Error!));
         return _own.All
-            .SelectMany(own => ProblemsOf(own.Endpoint, byEndpoint[own.Endpoint.Id].FirstOrDefault(), !running.IsStale && running.ByEndpoint.ContainsKey(own.Endpoint.Id)))
+            .SelectMany(own => ProblemsOf(own.Endpoint, byEndpoint[own.Endpoint.Id].FirstOrDefault(), !local.Dns.IsStale && local.Dns.ByEndpoint.ContainsKey(own.Endpoint.Id)))
             .Concat(unattached)
             .Concat(MissingVirtualIps())
             .DistinctBy(problem => problem.Key);

@@ -58,14 +58,14 @@ internal sealed class NameTables(ActorSystem system)
         && former.VirtualIps == now.VirtualIps && NetworkView.HaveSameServices(former, now);
 
     /// <summary>Networks that the view does not hold (yet, or any more) are left out.</summary>
-    public NameTable Table(Sandbox sandbox, RunningContainers running, LocalContainers local)
+    public NameTable Table(Sandbox sandbox, LocalContainers local)
     {
         ContainerDns container = sandbox.Container ?? ContainerDns.Pending;
         return new(
             sandbox.Endpoints.Values.Distinct().Select(Names).OfType<NetworkNames>(),
             sandbox.Links.Values.SelectMany(links => links),
-            running.IsStale ? container with { IsPending = false } : container,
-            sandbox.Place.EngineResolver ? running.LocalNames : LocalNames.Empty)
+            local.Dns.IsStale ? container with { IsPending = false } : container,
+            sandbox.Place.EngineResolver ? local.Dns.LocalNames : LocalNames.Empty)
         {
             Lookups = sandbox.Lookups,
             OnAmbiguous = OnAmbiguous,

@@ -53,8 +53,8 @@ internal sealed class Sandbox(NameSandbox place)
 
     public List<IActorRef> AwaitingServer { get; } = [];
 
-    /// <summary>The process of a container without a mesh network, which waits for the server.</summary>
-    public IDisposable? Held { get; set; }
+    /// <summary>It holds the process of a container without a mesh network until the server runs.</summary>
+    public IActorRef? Holder { get; set; }
 
     public List<IActorRef> AwaitingRelease { get; } = [];
 

@@ -84,7 +84,8 @@ public interface IContainerProcesses
 }
 
 /// <summary>On the event stream, perhaps twice: the runtime is creating a container's process.</summary>
-public sealed record RuntimeStarting(string Id);
+/// <param name="Hooks">The join hooks, which must have their rules in place before that process runs.</param>
+public sealed record RuntimeStarting(string Id, ImmutableArray<IActorRef> Hooks);
 
 /// <summary>A container's own line in its hosts file.</summary>
 /// <param name="Domainname">Empty for none.</param>

@@ -87,9 +87,7 @@ public static class ContainerLists
 
     /// <returns>Why the container's list cannot be applied; null if it can.</returns>
     private static string? FindBypass(LocalContainer container) =>
-        container is { IsStarting: false, HasExited: false, Id.Length: > 0, Links: null }
-            ? "its network namespace cannot be found"
-            : null;
+        container.LacksNamespace ? "its network namespace cannot be found" : null;
 
     private static string? FindClosed(LocalContainer container)
     {

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using MeshNet.Actors.Dns;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.GatewayBridge;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Policy;
@@ -32,7 +31,6 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private readonly EgressSettings _settings;
     private readonly MeshNodeParts _parts;
     private readonly EgressRecorder _recorder;
-    private readonly InboundPlanner _inbound = new();
     private readonly List<LookupEvent> _waiting = [];
     private readonly List<IActorRef> _joiners = [];
 
@@ -58,9 +56,8 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         _parts = parts;
         _recorder = new(kernel, Context.System.Scheduler);
         Receive<LocalContainers>(OnContainers);
-        ReceiveNewest<InspectedContainers>(OnInspected);
-        Receive<ProcessHeld>(OnHeld);
         Receive<ContainerJoining>(OnJoining);
+        Receive<ContainerHeld>(OnHeld);
         Receive<BridgeReady>(ready => EnforceSoon(ready.Asker));
         Receive<JoinsDue>(_ => Enforce());
         Receive<LookupEvent>(OnLookup);
@@ -75,7 +72,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     protected override bool IsReady => _hasReadKernel;
 
     private bool HoldsNewLinks =>
-        !_settings.IsDryRun && (_inheritsHold || _local!.All.Any(one => one.IsStarting && one.NeedsRules));
+        !_settings.IsDryRun && (_inheritsHold || _local!.All.Any(one => one.HoldsNewLinks));
 
     private string Rules => _local!.All.Any(one => one.MayGuardPorts) ? "the container's rules" : "the egress list";
 
@@ -95,8 +92,6 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         base.PreStart();
         Context.System.EventStream.Subscribe<MembershipView>(Self);
         Context.System.EventStream.Subscribe<LookupEvent>(Self);
-        Context.System.EventStream.Subscribe<ProcessHeld>(Self);
-        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Context.SubscribeToContainers();
         _parts.Membership.Tell(new GetMembershipView());
     }
@@ -136,7 +131,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         bool isHolding = HoldsNewLinks;
 
         // A watched container stays held until its address is known.
-        foreach (LocalContainer local in _local!.All.Where(one => !(one.IsWatched && one.IsStarting)))
+        foreach (LocalContainer local in _local!.All.Where(one => !(one.IsWatched && one.IsJoining)))
         {
             if (local.MayHaveList)
             {
@@ -167,13 +162,13 @@ public sealed class EgressActor : Reconciler<EgressPlan>
             needsTransit ? exits.Transit : null)
         {
             Starts = _starts,
-            Inbound = _inbound.Plan(_local, _inheritsHold),
+            Inbound = InboundPlanner.Plan(_local, _inheritsHold),
             Routed = [.. listed.SelectMany(one => one.Routed).DistinctBy(one => (one.Network, one.Mac))],
             Endpoints = [.. _containers.SelectMany(one => one.Endpoints)],
-            Gated = [.. SandboxesOf(one => !_settings.IsDryRun && IsGated(one))],
-            Ungated = [.. SandboxesOf(one => _settings.IsDryRun || HasNoList(one)).Select(one => one.Path)],
+            Gated = [.. SandboxesOf(one => !_settings.IsDryRun && one.MayHaveList && one.NeedsGate)],
+            Ungated = [.. SandboxesOf(one => _settings.IsDryRun || one.HasNoList).Select(one => one.Path)],
             Watched = [.. watched.SelectMany(one => one.Links?.GatewayAddresses ?? [])],
-            KeepsWatched = watched.Any(one => one is { Links: null, IsStarting: false, ProcessId: null }),
+            KeepsWatched = watched.Any(one => one is { Links: null, IsJoining: false, ProcessId: null }),
         };
     }
 
@@ -202,19 +197,6 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         PublishExitResolvers();
         _waiting.RemoveAll(TryHandle);
     }
-
-    /// <summary>Whether a previous daemon may have begun its hold for this container.</summary>
-    private static bool MayBeAwaited(LocalContainer container) =>
-        !container.HasExited
-        && container.Networks.Any(network => !network.Internal)
-        && (container.Labels is null || (container.NeedsRules && container.Links is not { HasGateway: true }));
-
-    /// <summary>A start with only mesh networks needs no gate, whose drops a program would see as errors.</summary>
-    private static bool IsGated(LocalContainer container) =>
-        container is { MayHaveList: true } and ({ IsSettling: true } or { Labels: not null, IsStarting: false });
-
-    private static bool HasNoList(LocalContainer container) =>
-        container is { MayHaveList: false, Labels: not null, IsSettling: false };
 
     private IEnumerable<SandboxLinks> SandboxesOf(Func<LocalContainer, bool> isChosen) =>
         from container in _local!.All
@@ -252,20 +234,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
 
         _site = pass == Pass.Change && _site is not null ? _site : _kernel.ReadSite();
         _site = _site.WithAdvertised(View!.Nodes.GetValueOrDefault(View.Self)?.Vtep);
-        _inheritsHold &= _local!.All.Any(MayBeAwaited);
-    }
-
-    private void OnHeld(ProcessHeld held)
-    {
-        OnDue(Pass.Change);
-        if (_local?.Sandboxes.ContainsKey(held.StandIn) == true)
-        {
-            _parts.Of<DnsActor>().Tell(held);
-        }
-        else
-        {
-            held.Process.Dispose();
-        }
+        _inheritsHold &= _local!.All.Any(one => one.MayBeAwaited);
     }
 
     private void OnContainers(LocalContainers published)
@@ -281,31 +250,41 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         Coalesce(Pass.Change);
     }
 
-    private void OnInspected(InspectedContainers inspected)
+    /// <summary>Has a hook's question come again if this actor has just started, and lacks its inputs.</summary>
+    private bool PostponesAtStart(object question)
     {
-        if (_inbound.Follow(inspected, _local))
+        bool isEarly = _local is null || View is null;
+        if (isEarly)
         {
-            Coalesce(Pass.Change);
+            Context.System.Scheduler.ScheduleTellOnce(s_startDelay, Self, question, Sender);
+        }
+
+        return isEarly;
+    }
+
+    private void OnHeld(ContainerHeld held)
+    {
+        if (!PostponesAtStart(held))
+        {
+            EnforceSoon(Sender);
         }
     }
 
     private void OnJoining(ContainerJoining joining)
     {
-        if (_local is null || View is null)
+        if (PostponesAtStart(joining))
         {
-            // This actor has just started, and has asked for both.
-            Context.System.Scheduler.ScheduleTellOnce(s_startDelay, Self, joining, Sender);
             return;
         }
 
-        LocalContainer? container = joining.Endpoints.Select(_local.With).FirstOrDefault(one => one is not null);
+        LocalContainer? container = joining.Endpoints.Select(_local!.With).FirstOrDefault(one => one is not null);
         if (container is not { NeedsRules: true })
         {
             Sender.Tell(Acknowledged.Instance);
             return;
         }
 
-        if (!container.IsStarting)
+        if (!container.IsJoining)
         {
             EnforceSoon(Sender);
             return;
@@ -314,7 +293,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
         // Only the hold of a bridge that exists outlasts a flush.
         BridgeReady reply = new(Sender);
         EndpointId outward = joining.Endpoints.Where(container.Endpoints.Contains)
-            .MinBy(id => container.Networks[container.Endpoints.IndexOf(id)].Internal);
+            .MinBy(id => container.Networks[container.Endpoints.Items.IndexOf(id)].Internal);
         _parts.Of<GatewayBridgeActor>().Tell(joining.UsesOwnGateway
             ? new ReserveOwnGateway(outward, reply)
             : new AwaitEngineGateway(reply));
@@ -372,10 +351,7 @@ public sealed class EgressActor : Reconciler<EgressPlan>
     private bool TryHandle(LookupEvent lookup)
     {
         LocalContainer? container = _local?.With(lookup.Endpoint);
-        bool isEarly = container is { NeedsRules: true, HasExited: false }
-            and ({ Labels: null } or { IsStarting: true } or { Links: null, ProcessId: not 0 });
-        isEarly |= container is { IsSettling: true, Links.Links.IsEmpty: true };
-        if (isEarly || !IsReady || IsQueued(Pass.Change))
+        if (container is { AwaitsRules: true } || !IsReady || IsQueued(Pass.Change))
         {
             return false;
         }

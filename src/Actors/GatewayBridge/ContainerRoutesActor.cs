@@ -31,21 +31,15 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
     private readonly SortedDictionary<string, Problem> _failures = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int? ProcessId, ImmutableArray<IPAddress> All)> _addresses = [];
     private LocalContainers _local = LocalContainers.None;
-    private InspectedContainers _inspected = InspectedContainers.None;
 
     public ContainerRoutesActor(IContainerRouter router)
         : base(new(s_retries))
     {
         _router = router;
-        Receive<LocalContainers>(local => Update(local, _inspected));
-        Receive<InspectedContainers>(inspected => Update(_local, inspected));
+        Receive<LocalContainers>(Update);
     }
 
-    protected override void PreStart()
-    {
-        Context.SubscribeToContainers();
-        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
-    }
+    protected override void PreStart() => Context.SubscribeToContainers();
 
     protected override void PostStop()
     {
@@ -63,18 +57,16 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
         _problems.Report(_failures.Values);
     }
 
-    private void Update(LocalContainers local, InspectedContainers inspected)
+    private void Update(LocalContainers local)
     {
         SortedSet<string> changed = new(local.ChangedSince(_local).Select(one => one.Id), StringComparer.Ordinal);
-        changed.UnionWith(inspected.Running.KeysChangedSince(_inspected.Running, ReferenceEquals));
-        changed.UnionWith(inspected.IsComplete == _inspected.IsComplete ? [] : local.All.Select(one => one.Id));
+        changed.UnionWith(local.IsInspected == _local.IsInspected ? [] : local.All.Select(one => one.Id));
         _local = local;
-        _inspected = inspected;
         SortedSet<string> gone = new(changed.Where(_attached.ContainsKey), StringComparer.Ordinal);
         foreach (LocalContainer container in local.All.Where(one => changed.Contains(one.Id) && IsStarted(one)))
         {
             gone.Remove(container.Id);
-            IEnumerable<string> ofDocker = EndpointsOf(container).Select(endpoint => endpoint.EndpointId);
+            IEnumerable<string> ofDocker = container.Details?.Endpoints.Select(endpoint => endpoint.EndpointId) ?? [];
             Attachments now = new(container.ProcessId!.Value, [.. container.Endpoints], [.. ofDocker]);
             if (_attached.GetValueOrDefault(container.Id) != now)
             {
@@ -97,10 +89,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
     /// <summary>A starting container lacks some of its links. After a boot, Docker tells nothing for a while.</summary>
     private bool IsStarted(LocalContainer container) =>
         container is { Id.Length: > 0, ProcessId: > 0, HasExited: false }
-        && (_inspected.Running.ContainsKey(container.Id) || !_inspected.IsComplete);
-
-    private ImmutableArray<EngineEndpoint> EndpointsOf(LocalContainer container) =>
-        _inspected.Running.GetValueOrDefault(container.Id)?.Endpoints ?? [];
+        && (container.Details is not null || !_local.IsInspected);
 
     private void Route(LocalContainer container)
     {
@@ -123,18 +112,9 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
     }
 
     /// <summary>Docker's networks carry each other's addresses. Only a single-interface one does not.</summary>
-    private ImmutableArray<IPAddress> GatewaysOf(LocalContainer container)
+    private static ImmutableArray<IPAddress> GatewaysOf(LocalContainer container)
     {
         NetworkRecord[] own = [.. container.Networks.Where(network => network.HasNatGateway)];
-        string[] foreign =
-        [
-            .. from endpoint in EndpointsOf(container)
-               let network = _inspected.Networks.GetValueOrDefault(endpoint.NetworkId)
-               where network is { Internal: false, Driver: not EngineNames.Driver }
-               from gateway in network.Gateways
-               where IPAddress.IsValid(gateway)
-               select gateway,
-        ];
         if (own.Length == 0)
         {
             return [];
@@ -143,7 +123,7 @@ public sealed class ContainerRoutesActor : WorkQueueActor, IBlocks
         return
         [
             .. own.SelectMany(network => network.Parts.SelectMany(part => network.AddressesOf(part.Gateway))),
-            .. foreign.Select(IPAddress.Parse),
+            .. container.ForeignGateways,
         ];
     }
 

@@ -32,13 +32,11 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
     /// <summary>By process id, so each run of a container begins anew.</summary>
     private readonly SortedDictionary<int, Readings> _readings = [];
     private LocalContainers _local = LocalContainers.None;
-    private InspectedContainers _inspected = InspectedContainers.None;
 
     public InterfaceNoticesActor(IInterfaceReader reader)
     {
         _reader = reader;
         Receive<LocalContainers>(local => _local = local);
-        Receive<InspectedContainers>(inspected => _inspected = inspected);
         Receive<Pass>(_ => Check());
     }
 
@@ -51,7 +49,6 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
     protected override void PreStart()
     {
         Context.SubscribeToContainers();
-        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Timers.StartPeriodicTimer(nameof(Pass.Periodic), Pass.Periodic, s_interval);
     }
 
@@ -70,7 +67,7 @@ public sealed class InterfaceNoticesActor : MatchingActor, IWithTimers, IBlocks
 
     private Problem[] Examine(LocalContainer container)
     {
-        if (!_inspected.Running.TryGetValue(container.Id, out EngineContainerDetails? details))
+        if (container.Details is not { } details)
         {
             return [];
         }

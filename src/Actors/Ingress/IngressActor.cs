@@ -64,7 +64,6 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         Receive<TransitState>(OnTransit);
         Receive<Recheck>(_ => Find(_backends.Starting));
         ReceiveNewest<MembershipView>(OnMembers);
-        Receive<EngineEvent>(OnEngineEvent);
         Receive<LocalContainers>(containers => Find(_backends.Follow(containers)));
         Receive<Lookup>(lookup => lookup.Containers.ForEach(container => OnLookup(container, lookup.IsPeriodic)));
         Receive<GetIngressStatus>(_ => OnGetStatus());
@@ -100,7 +99,6 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
         _membership.Tell(new GetMembershipView());
         Context.System.EventStream.Subscribe<TransitState>(Self);
         _transit?.Tell(new GetTransitState());
-        Context.System.EventStream.Subscribe<EngineEvent>(Self);
         Context.SubscribeToContainers();
     }
 
@@ -223,15 +221,6 @@ public sealed class IngressActor : Reconciler<IngressRoute[]>
     }
 
     /// <summary>With another network, Docker may move a container's default route to another interface.</summary>
-    private void OnEngineEvent(EngineEvent happened)
-    {
-        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
-            && _backends.Has(happened.ContainerId))
-        {
-            Find([happened.ContainerId]);
-        }
-    }
-
     private void OnTransit(TransitState links)
     {
         _links = links;

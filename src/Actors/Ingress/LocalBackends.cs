@@ -90,7 +90,14 @@ internal sealed class LocalBackends(IIngressKernel kernel)
         LocalContainers former = _containers;
         _containers = containers;
         HashSet<string> changed = [.. containers.ChangedSince(former).Select(one => one.Id)];
-        return [.. _byId.Keys.Where(id => changed.Contains(id) && containers.ProcessOf(id) != former.ProcessOf(id))];
+        return [.. _byId.Keys.Where(id => changed.Contains(id) && PlaceIn(containers, id) != PlaceIn(former, id))];
+    }
+
+    /// <summary>What decides where a container's connections enter: its process, and all of its networks.</summary>
+    private static (int? Process, ValueArray<string> Endpoints) PlaceIn(LocalContainers containers, string id)
+    {
+        EngineContainerDetails? details = containers.All.FirstOrDefault(one => one.Id == id)?.Details;
+        return (containers.ProcessOf(id), [.. details?.Endpoints.Select(one => one.EndpointId) ?? []]);
     }
 
     /// <returns>False if the container no longer serves a port, or its process is not known yet.</returns>

@@ -1,3 +1,4 @@
+using MeshNet.Actors.Docker;
 using MeshNet.Protocol.Containers;
 
 namespace MeshNet.Actors.Plugin;
@@ -8,7 +9,7 @@ namespace MeshNet.Actors.Plugin;
 /// </summary>
 internal sealed class GatewayChangeActor(
     MeshActors mesh, PluginOptions options, ContainerJoining change, IActorRef caller)
-    : RequestActor(options.Timeout)
+    : ConnectionRequestActor(mesh, options.Timeout)
 {
     /// <returns>Null if Docker adds no link.</returns>
     public static ContainerJoining? After(MeshView view, NetworkId network, EndpointId leaving)
@@ -32,13 +33,17 @@ internal sealed class GatewayChangeActor(
             : new(view, others, Sandbox: null, Labels: null, UsesOwnGateway: false) { Leaving = leaving };
     }
 
-    protected override void Begin() => AskJoinHooks(mesh, _ => change, () => Answer(Acknowledged.Instance));
-
-    protected override void Fail(string reason) => Answer(new Refused(reason, RefusalCode.StepFailed));
-
-    private void Answer(object reply)
+    protected override IEnumerable<Step> Steps()
     {
-        caller.Tell(reply);
+        yield return AskHooks();
+        caller.Tell(Acknowledged.Instance);
+    }
+
+    protected override ContainerJoining Joining() => change;
+
+    protected override void Fail(string reason)
+    {
+        caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         Finish();
     }
 }

@@ -17,44 +17,102 @@ internal sealed class JoinRequestActor(
     PluginOptions options,
     JoinSandbox join,
     IActorRef caller)
-    : RequestActor(options.Timeout)
+    : ConnectionRequestActor(mesh, options.Timeout)
 {
-    private const string LookUpTimer = "look-up";
-
     private readonly PluginOptions _options = options;
-    private readonly ILoggingAdapter _log = Context.GetLogger();
     private ContainerFound _container = ContainerFound.None;
+    private EndpointBound _created = null!;
 
-    /// <summary>Docker holds the container's lock, so only list calls work. If the lookup times out, the start event supplies the name.</summary>
-    protected override void Begin()
+    protected override IEnumerable<Step> Steps()
     {
-        Timers.StartSingleTimer(LookUpTimer, ContainerFound.None, _options.LookUp);
-        LookUpAsync().PipeTo(
-            NextReply, success: found => found, failure: failure => ContainerFound.None with { Failure = failure.Message });
-        Await<ContainerFound>("the engine", found =>
+        yield return Sequence(FindContainer());
+        yield return Sequence(Register());
+        yield return AskHooks();
+        PrepareLink request = new(_created.Network, new(_created.Endpoint, _created.Address, _created.Mac));
+        yield return Ask(Mesh.Driver, request, out Answer<LinkReady> prepared);
+        yield return ReadView();
+        LinkReady link = prepared.Value;
+        SandboxJoined joined = new(link.InterfaceName, _options.OwnGateway && !link.HasNatGateway)
         {
-            Timers.Cancel(LookUpTimer);
-            if (found.Failure.Length != 0)
-            {
-                _log.Warning("endpoint {0}: its container is not known yet: {1}", join.Endpoint.ToShortString(), found.Failure);
-            }
+            Multicast = _container.Networks?.MulticastOn(_created.Network, View) ?? [],
+            OtherSubnets = link.OtherSubnets,
+            Nat = link.HasNatGateway ? NatEndpoint.Of(View, _created, join.IsIpv6Off) : null,
+            Ipv6Gateway = TakesIpv6Route(link) ? link.Ipv6Gateway : null,
+        };
+        Answer<GatewayStatus>? gateway = null;
+        if (joined.Nat is { } nat)
+        {
+            ConnectEndpoint connection = new(_created.Endpoint, _container.Id, nat, View.Revision);
+            yield return Ask(Mesh.Gateway, connection, out gateway);
+            yield return AskHooks();
+        }
+        else if (link.HasNatGateway)
+        {
+            yield return Abort($"network {_created.NetworkName} has just been removed: create it again");
+        }
+        else if (joined.OwnGateway)
+        {
+            yield return TryAsk(Mesh.Gateway, new GetGatewayStatus(), out gateway);
+            yield return ReadView();
+        }
+        else
+        {
+            // Docker uses docker_gwbridge right after the reply.
+            yield return TryAsk<Acknowledged>(Mesh.Gateway, AwaitEngineGateway.Instance, out _);
+        }
 
-            _container = found.Id.Length > 0 ? found : ReadFiles(found);
-            if (found.Unpublished is { } network)
-            {
-                string what = $"-p (ports) of container {found.Name}, because it is internal: "
-                    + "also connect the container to a network that is not";
-                Context.System.EventStream.Publish(new Notice(DockerProblems.Ignored.Raise(network, (network, what))));
-            }
-
-            Join(reason => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ReplaceStaleEndpoint(view, reason)));
-        });
+        Reply(joined with { HasEgressInterface = gateway is { Error: null } && HasEgressInterface(gateway.Value) });
     }
+
+    protected override ContainerJoining Joining() => new(
+        View,
+        [_created.Endpoint],
+        new(join.SandboxPath, EngineResolver: true, ResolverFile: null),
+        _container.Labels,
+        _options.OwnGateway || NatEndpoint.Of(View, _created) is not null);
 
     protected override void Fail(string reason)
     {
         caller.Tell(new Refused(reason, RefusalCode.StepFailed));
         Finish();
+    }
+
+    /// <summary>Docker holds the container's lock, so only list calls work. The start event has the name too.</summary>
+    private IEnumerable<Step> FindContainer()
+    {
+        yield return TryAwait("the engine", LookUpAsync(), out Answer<ContainerFound> lookUp, _options.LookUp);
+        ContainerFound found = lookUp.Error is null ? lookUp.Value : ContainerFound.None;
+
+        // A timeout is usual at a boot.
+        if (!HasTimedOut && (lookUp.Error ?? found.Failure) is { Length: > 0 } failure)
+        {
+            Log.Warning("endpoint {0}: its container is not known yet: {1}", join.Endpoint.ToShortString(), failure);
+        }
+
+        _container = found.Id.Length > 0 ? found : ReadFiles(found);
+        if (found.Unpublished is { } network)
+        {
+            string what = $"-p (ports) of container {found.Name}, because it is internal: "
+                + "also connect the container to a network that is not";
+            Context.System.EventStream.Publish(new Notice(DockerProblems.Ignored.Raise(network, (network, what))));
+        }
+    }
+
+    private IEnumerable<Step> Register()
+    {
+        JoinEndpoint request = new(join.Endpoint, _container.Name, _container.Id)
+        {
+            IsNameGenerated = _container.IsNameGenerated,
+            Allow = _container.Allow,
+        };
+        yield return TryAsk(Mesh.Mesh, request, out Answer<EndpointBound> created);
+        if (created.Error is { } refusal)
+        {
+            yield return Sequence(DeleteStaleEndpoint(refusal));
+            yield return Ask(Mesh.Mesh, request, out created);
+        }
+
+        _created = created.Value;
     }
 
     /// <summary>After a boot, Docker starts containers before its API answers.</summary>
@@ -67,7 +125,7 @@ internal sealed class JoinRequestActor(
         }
         catch (IOException failure)
         {
-            _log.Warning("endpoint {0}: multicast will work late: {1}", join.Endpoint.ToShortString(), failure.Message);
+            Log.Warning("endpoint {0}: multicast will work late: {1}", join.Endpoint.ToShortString(), failure.Message);
             return found with { Networks = null };
         }
     }
@@ -90,58 +148,28 @@ internal sealed class JoinRequestActor(
             events.Publish(new Notice(ContainerProblems.HostsFileUnwritable.Raise(container, (container, reason))));
     }
 
-    private void Join(Action<string> otherwise) => Ask<EndpointBound>(
-        mesh.Mesh,
-        new JoinEndpoint(join.Endpoint, _container.Name, _container.Id)
-        {
-            IsNameGenerated = _container.IsNameGenerated,
-            Allow = _container.Allow,
-        },
-        Announce,
-        otherwise);
-
-    private void Announce(EndpointBound created) => Announce(created, () => Prepare(created));
-
-    private void Announce(EndpointBound created, Action then) => AskJoinHooks(
-        mesh,
-        view => new(
-            view,
-            [created.Endpoint],
-            new(join.SandboxPath, EngineResolver: true, ResolverFile: null),
-            _container.Labels,
-            _options.OwnGateway || NatEndpoint.Of(view, created) is not null),
-        then);
-
     /// <summary>
     /// The name may belong to a stale local endpoint, whose container stopped while the plugin was down. Docker lists all of its endpoints, so an unlisted one is deleted
     /// now instead of at the next reconcile.
     /// </summary>
-    private void ReplaceStaleEndpoint(MeshView view, string reason)
+    private IEnumerable<Step> DeleteStaleEndpoint(string refusal)
     {
-        EndpointView? stale = view.Bindings.TryGetValue(join.EngineNetworkId, out NetworkId id) && view.Networks.TryGetValue(id, out NetworkView? network)
-            ? network.Endpoints.Values.FirstOrDefault(endpoint => IsUnlisted(view, endpoint))
-            : null;
-        if (stale is null)
+        yield return ReadView();
+        NetworkView? network = View.Networks.GetValueOrDefault(View.Bindings.GetValueOrDefault(join.EngineNetworkId));
+        if (network?.Endpoints.Values.FirstOrDefault(endpoint => IsUnlisted(View, endpoint)) is not { } stale)
         {
-            Fail(reason);
-            return;
+            yield return Abort(refusal);
+            yield break;
         }
 
-        IsLabelledAsync(stale).PipeTo(NextReply, success: isLabelled => new Evaluated(isLabelled));
-        Await<Evaluated>(
-            "the engine",
-            evaluated =>
-            {
-                if (evaluated.IsLabelled)
-                {
-                    Fail(reason);
-                    return;
-                }
+        yield return TryAwait("the engine", IsLabelledAsync(stale), out Answer<bool> isLabelled);
+        if (isLabelled.Error is not null || isLabelled.Value)
+        {
+            yield return Abort(refusal);
+        }
 
-                mesh.Driver.Tell(new RemoveLink(id, stale.Id), ActorRefs.NoSender);
-                Ask<Acknowledged>(mesh.Mesh, new DeleteEndpoint(stale.Id), _ => Join(Fail));
-            },
-            _ => Fail(reason));
+        Mesh.Driver.Tell(new RemoveLink(network.Id, stale.Id), ActorRefs.NoSender);
+        yield return Ask<Acknowledged>(Mesh.Mesh, new DeleteEndpoint(stale.Id), out _);
     }
 
     /// <summary>Docker does not list endpoints that are attached by label.</summary>
@@ -157,113 +185,40 @@ internal sealed class JoinRequestActor(
             && endpoint.Id != join.Endpoint
             && !_container.Listed.Contains(endpoint.Id);
 
-    private void Prepare(EndpointBound created) =>
-        Ask<LinkReady>(
-            mesh.Driver, new PrepareLink(created.Network, new(created.Endpoint, created.Address, created.Mac)), prepared =>
-            {
-                IPAddress? gateway = _options.HasIpv6Egress || join.IsIpv6Off ? null : prepared.Ipv6Gateway;
-                if (prepared.HasNatGateway)
-                {
-                    Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => ConnectGateway(view, created, prepared));
-                }
-                else if (_container.Networks is not null || gateway is not null)
-                {
-                    Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => Answer(
-                        created,
-                        prepared,
-                        _container.Networks?.MulticastOn(created.Network, view) ?? [],
-                        IsFirst(view, created.Network, network => network.Ipv6 is not null && network.DriverOptions.IsRouted) ? gateway : null));
-                }
-                else
-                {
-                    Answer(created, prepared, multicast: [], gateway: null);
-                }
-            });
-
-    /// <summary>
-    /// The hooks are asked again, so that the new link has its egress list before the container runs.
-    /// </summary>
-    private void ConnectGateway(MeshView view, EndpointBound created, LinkReady prepared)
+    /// <summary>Only a container's first routed network gives it one: Docker would not start it with two.</summary>
+    private bool TakesIpv6Route(LinkReady link)
     {
-        SandboxJoined joined = new(prepared.InterfaceName, OwnGateway: false)
+        if (link.HasNatGateway || _options.HasIpv6Egress || join.IsIpv6Off || _container.Id.Length == 0)
         {
-            Multicast = _container.Networks?.MulticastOn(created.Network, view) ?? [],
-            OtherSubnets = prepared.OtherSubnets,
-            Nat = NatEndpoint.Of(view, created, join.IsIpv6Off),
-        };
-        if (joined.Nat is not { } nat)
-        {
-            Fail($"network {created.NetworkName} has just been removed: create it again");
-            return;
+            return false;
         }
 
-        ConnectEndpoint request = new(created.Endpoint, _container.Id, nat, view.Revision);
-        Ask<GatewayStatus>(mesh.Gateway, request, status => Announce(created, () =>
-            Answer(created, joined with { HasEgressInterface = InterfaceIn(status) is { } own && IsUsed(own, view) })));
+        IEnumerable<EndpointView> others =
+            from network in link.Ipv6Gateway is null ? [] : View.Networks.Values
+            where network.Id != _created.Network && network.Record is { Ipv6: not null, DriverOptions.IsRouted: true }
+            from endpoint in network.Endpoints.Values
+            select endpoint;
+        return !others.Any(endpoint => endpoint.Owner == View.Self && endpoint.Record.ContainerId == _container.Id);
     }
 
-    /// <summary>Only a container's first such network gets the route: Docker would not start it with two.</summary>
-    private bool IsFirst(MeshView view, NetworkId joined, Func<NetworkRecord, bool> isOfThatKind) => _container.Id.Length > 0 && !view.Networks.Values.Any(network =>
-        network.Id != joined
-        && isOfThatKind(network.Record)
-        && network.Endpoints.Values.Any(endpoint => endpoint.Owner == view.Self && endpoint.Record.ContainerId == _container.Id));
+    /// <summary>The gateway may still have the lease of a former run, but the mesh has deleted its endpoints.</summary>
+    private bool HasEgressInterface(GatewayStatus status) =>
+        status.Leases.FirstOrDefault(one => one.ContainerId == _container.Id && one.Kind is InterfaceLease) is { } lease
+        && View.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey));
 
-    /// <summary>Waits for docker_gwbridge, which Docker uses right after the reply, unless MeshNet provides egress.</summary>
-    private void Answer(EndpointBound created, LinkReady prepared, ValueArray<IPNetwork> multicast, IPAddress? gateway)
-    {
-        SandboxJoined joined = new(prepared.InterfaceName, _options.OwnGateway)
-        {
-            Multicast = multicast,
-            OtherSubnets = prepared.OtherSubnets,
-            Ipv6Gateway = gateway,
-        };
-        if (_options.OwnGateway)
-        {
-            FindEgress(exists => Answer(created, joined with { HasEgressInterface = exists }));
-        }
-        else
-        {
-            Ask<Acknowledged>(mesh.Gateway, AwaitEngineGateway.Instance, _ => Answer(created, joined), _ => Answer(created, joined));
-        }
-    }
-
-    /// <summary>The gateway's status may still show the lease of a restarting container's former run, but the mesh has deleted that run's endpoints.</summary>
-    private void FindEgress(Action<bool> then) => Ask<GatewayStatus>(mesh.Gateway, new GetGatewayStatus(), status =>
-    {
-        if (InterfaceIn(status) is { } lease)
-        {
-            Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view => then(IsUsed(lease, view)));
-        }
-        else
-        {
-            then(false);
-        }
-    },
-    _ => then(false));
-
-    private GatewayLease? InterfaceIn(GatewayStatus status) =>
-        status.Leases.FirstOrDefault(lease => lease.ContainerId == _container.Id && lease.Kind is InterfaceLease);
-
-    private static bool IsUsed(GatewayLease lease, MeshView view) =>
-        view.Networks.Values.Any(network => lease.Users.Any(network.Endpoints.ContainsKey));
-
-    private void Answer(EndpointBound created, SandboxJoined joined)
+    private void Reply(SandboxJoined joined)
     {
         if ((_container.Id.Length > 0 ? _container.Id : _container.IdInFiles) is { Length: > 0 } id)
         {
-            CorrectHosts(id, created.AddressText);
+            CorrectHosts(id, _created.AddressText);
         }
 
         caller.Tell(joined);
-        _log.Info(
-            "endpoint {0}: container {1} has {2} in network {3}",
-            created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText, created.Network.ToShortString());
+        LogAddress(_created, _container.Name);
         if (joined.OwnGateway)
         {
-            Context.Parent.Tell(new SandboxWithoutGateway(join, created.AddressText));
+            Context.Parent.Tell(new SandboxWithoutGateway(join, _created.AddressText));
         }
-
-        Finish();
     }
 
     private async Task<ContainerFound> LookUpAsync()
@@ -275,7 +230,7 @@ internal sealed class JoinRequestActor(
             return ContainerFound.None with { Failure = "Docker does not list it" };
         }
 
-        bool needsLabels = !mesh.JoinHooks.IsEmpty || ComposeNames.MayBeGenerated(attachment.ContainerName);
+        bool needsLabels = !Mesh.JoinHooks.IsEmpty || ComposeNames.MayBeGenerated(attachment.ContainerName);
         EngineContainer? container = attachment.ContainerId.Length == 0 || needsLabels
             ? await engine.FindContainerNamedAsync(attachment.ContainerName, CancellationToken.None)
             : null;
@@ -299,8 +254,6 @@ internal sealed class JoinRequestActor(
         !join.Ports.IsEmpty
         && containerId.Length > 0
         && await engine.FindContainerAsync(containerId, CancellationToken.None) is { NetworkCount: 1 };
-
-    private sealed record Evaluated(bool IsLabelled);
 
     /// <param name="Listed">The endpoints that the engine has on the network.</param>
     private sealed record ContainerFound(string Name, string Id, ImmutableSortedSet<EndpointId> Listed)

@@ -48,7 +48,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<MeshView>(Self);
-        Context.System.EventStream.Subscribe<RunningContainers>(Self);
+        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
         Context.System.EventStream.Subscribe<Importing>(Self);
         Timers.StartSingleTimer(nameof(StartIsLate), new StartIsLate(), _options.Timeout);
     }
@@ -117,7 +117,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
         });
         Receive<MeshView>(OnView);
         Receive<Importing>(importing => { _importing = importing.Network; });
-        Receive<RunningContainers>(running => { _isEngineConnected = !running.IsStale; });
+        Receive<InspectedContainers>(inspected => { _isEngineConnected = inspected.IsComplete; });
     }
 
     private void OnView(MeshView view)

@@ -18,3 +18,10 @@ public sealed record ContainerJoining(
     /// <summary>The endpoint whose gateway the container loses, if that is why it gets another.</summary>
     public EndpointId? Leaving { get; init; }
 }
+
+/// <summary>
+/// To the join hooks, in their order: a starting container's process is held before its first instruction. Reply:
+/// <see cref="Acknowledged"/> once the hook's rules for it are in place.
+/// </summary>
+/// <param name="ProcessId">0 if none was found.</param>
+public sealed record ContainerHeld(string Id, int ProcessId);

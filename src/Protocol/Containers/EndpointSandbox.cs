@@ -1,3 +1,5 @@
+using MeshNet.Protocol.Dns;
+
 namespace MeshNet.Protocol.Containers;
 
 /// <summary>The network namespace of one of this host's endpoints, and how its container resolves names.</summary>
@@ -41,6 +43,20 @@ public sealed record EndpointSandbox(
         IsResolverFileForeign = IsResolverFileForeign,
         HasOwnGateway = HasOwnGateway,
     };
+
+    /// <summary>Adds the engine's report on the container; the same object if there is none, or nothing new.</summary>
+    public EndpointSandbox With(ContainerDns? report)
+    {
+        if (report is null)
+        {
+            return this;
+        }
+
+        bool hasLocal = !report.LocalNetworks.IsEmpty;
+        return IsPending || HasLocalNetworks != hasLocal || !Servers.SequenceEqual(report.Servers)
+            ? this with { Servers = report.Servers, HasLocalNetworks = hasLocal, IsPending = false }
+            : this;
+    }
 }
 
 /// <summary>A sandbox in which MeshNet serves DNS.</summary>

@@ -15,4 +15,24 @@ public sealed record InspectedContainers(
 
     /// <summary>The engine is connected, and every container of its first listing has had an inspection.</summary>
     public bool IsComplete { get; init; }
+
+    /// <summary>The engine has been unreachable since this was last complete.</summary>
+    public bool IsStale { get; init; }
+
+    /// <summary>The ids of the containers that have changed, or whose network was inspected only after them.</summary>
+    public IEnumerable<string> ChangedSince(InspectedContainers former)
+    {
+        IEnumerable<string> onNewNetwork =
+            from container in Networks == former.Networks ? [] : Running.Values
+            from endpoint in container.Endpoints
+            where Networks.ContainsKey(endpoint.NetworkId) && !former.Networks.ContainsKey(endpoint.NetworkId)
+            select container.Id;
+        return Running.KeysChangedSince(former.Running, ReferenceEquals).Union(onNewNetwork);
+    }
+
+    /// <summary>The gateways of an endpoint's network, if that is not the mesh's and leads outside.</summary>
+    public IEnumerable<IPAddress> ForeignGatewaysOf(EngineEndpoint endpoint) =>
+        Networks.GetValueOrDefault(endpoint.NetworkId) is { Internal: false, Driver: not EngineNames.Driver } network
+            ? network.Gateways.Where(gateway => IPAddress.IsValid(gateway)).Select(IPAddress.Parse)
+            : [];
 }

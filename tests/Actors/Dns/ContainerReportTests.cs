@@ -2,7 +2,6 @@ using MeshNet.Actors.Dns;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Containers;
-using MeshNet.Protocol.Dns;
 using static MeshNet.Actors.Tests.Dns.NameViews;
 
 namespace MeshNet.Actors.Tests.Dns;
@@ -12,6 +11,10 @@ public sealed class ContainerReportTests : ActorTestKit
 {
     private static readonly EndpointSandbox s_request = new(new EndpointId(9), Demo, "/var/run/docker/netns/0123456789ab", EngineResolver: true);
     private static readonly MeshView s_view = View(1, Network(Demo, "demo", "web", 5));
+    private static readonly EngineNetwork s_network = Mesh.Engine(Mesh.EngineId('e'), "demo");
+    private static readonly EngineContainerDetails s_web =
+        Mesh.Details('c', "web", endpoints: new EngineEndpoint(s_network.Id, $"{s_request.Endpoint}", []));
+
     private static readonly TimeSpan s_check = TimeSpan.FromSeconds(2);
 
     private readonly FakeNameServers _servers = new();
@@ -33,7 +36,7 @@ public sealed class ContainerReportTests : ActorTestKit
     [Fact]
     public void A_running_container_that_nobody_asked_to_serve_is_a_problem_until_it_is_served()
     {
-        Report(ContainerDns.Default);
+        Report(s_web);
         Problem problem = Assert.Single(Checked);
         Assert.Equal((DnsProblems.Missing, "web", "docker restart web"), (problem.Type, problem.Subject, problem.Remedy));
 
@@ -46,16 +49,17 @@ public sealed class ContainerReportTests : ActorTestKit
     {
         Do(() => _containers.Tell(FakeSandboxes.Joining(s_view, s_request), TestActor));
         Assert.Empty(Checked);
-        Report(ContainerDns.Default);
+        Report(s_web);
         Assert.StartsWith("container web has no mesh DNS", Assert.Single(Checked).Message, StringComparison.Ordinal);
-        Do(() => Sys.EventStream.Publish(RunningContainers.None));
+        Report();
         Assert.Empty(Checked);
     }
 
     [Fact]
     public void Containers_that_may_have_stopped_with_the_engine_are_no_problem()
     {
-        Do(() => Sys.EventStream.Publish(Running(ContainerDns.Default) with { IsStale = true }));
+        Report(s_web);
+        Do(() => Sys.EventStream.Publish(InspectedContainers.None with { IsStale = true }));
         Assert.Empty(Checked);
     }
 
@@ -88,7 +92,7 @@ public sealed class ContainerReportTests : ActorTestKit
     {
         FakeNameServer server = Served();
         Assert.True(server.Table.Container.IsPending);
-        Do(() => Sys.EventStream.Publish(RunningContainers.None with { IsStale = true }));
+        Do(() => Sys.EventStream.Publish(InspectedContainers.None with { IsStale = true }));
         Assert.False(server.Table.Container.IsPending);
     }
 
@@ -97,7 +101,8 @@ public sealed class ContainerReportTests : ActorTestKit
     {
         IPAddress chosen = IPAddress.Parse("192.0.2.53");
         Served();
-        Report(new() { Servers = [chosen], LocalNetworks = [new("alpha", Internal: false, IsDualStack: false, Priority: 0)] });
+        EngineEndpoint local = new(Mesh.EngineId('b'), Mesh.EngineId('f'), []) { NetworkName = "alpha" };
+        Report(s_web with { DnsServers = [chosen], Endpoints = [.. s_web.Endpoints, local] });
         Do(() => Sys.Stop(_dns));
         Do(() => Sys.Stop(_containers));
 
@@ -109,12 +114,13 @@ public sealed class ContainerReportTests : ActorTestKit
         Assert.True(_servers.Last.Server.Table.IsUndecided("web"));
     }
 
-    private static RunningContainers Running(ContainerDns container) => RunningContainers.None with
-    {
-        ByEndpoint = RunningContainers.None.ByEndpoint.Add(s_request.Endpoint, container),
-    };
-
-    private void Report(ContainerDns container) => Do(() => Sys.EventStream.Publish(Running(container)));
+    private void Report(params EngineContainerDetails[] running) => Do(() => Sys.EventStream.Publish(
+        InspectedContainers.None with
+        {
+            Running = running.ToImmutableSortedDictionary(one => one.Id, one => one, StringComparer.Ordinal),
+            Networks = InspectedContainers.None.Networks.Add(s_network.Id, s_network),
+            IsComplete = true,
+        }));
 
     private IActorRef Start()
     {

@@ -146,6 +146,14 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
         held!.SetResult();
     }
 
+    public void ReleaseIfHeld(string call)
+    {
+        if (_held.ContainsKey(call))
+        {
+            Release(call);
+        }
+    }
+
     public Task WatchAsync(long? since, Action<EngineEvent> handler, CancellationToken cancellationToken)
     {
         if (Away)

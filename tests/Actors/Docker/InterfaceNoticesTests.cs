@@ -11,11 +11,12 @@ public sealed class InterfaceNoticesTests : EngineTestKit
     public void A_settled_container_is_read_rarely_and_a_late_server_is_still_reported()
     {
         string id = Mesh.EngineId('c');
-        Engine.Details[id] = Mesh.Details('c', "web", 41) with { Ports = [new("80/tcp", "", "8080")] };
-        LocalContainer web = new(id, "web", [], [Mesh.Network(Mesh.Net(7), "demo").Record]) { ProcessId = 41 };
+        LocalContainer web = new(id, "web", [], [Mesh.Network(Mesh.Net(7), "demo").Record])
+        {
+            ProcessId = 41,
+            Details = Mesh.Details('c', "web", 41) with { Ports = [new("80/tcp", "", "8080")] },
+        };
         IActorRef notices = Sys.ActorOf(PropsFactory.Create(() => new InterfaceNoticesActor(_sockets)));
-        Engine.Containers.Add(Mesh.Container('c', "web"));
-        Start();
         Do(() => notices.Tell(new LocalContainers([web])));
         Advance(TimeSpan.FromHours(1));
         Assert.InRange(_sockets.Readings, 12, 20);

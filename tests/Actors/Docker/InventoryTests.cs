@@ -8,13 +8,15 @@ public sealed class InventoryTests : EngineTestKit
     private static readonly string s_bridge = Mesh.EngineId('b');
     private static readonly string s_db = Mesh.EngineId('d');
 
-    private readonly List<RunningContainers> _published = [];
+    private readonly List<EngineDns> _published = [];
 
     public InventoryTests()
     {
         TestProbe listener = CreateTestProbe("listener");
-        listener.SetAutoPilot((_, message) => _published.Add((RunningContainers)message));
-        Sys.EventStream.Subscribe(listener.Ref, typeof(RunningContainers));
+        listener.SetAutoPilot((_, message) => _published.Add(((LocalContainers)message).Dns));
+        Sys.EventStream.Subscribe(listener.Ref, typeof(LocalContainers));
+        Sys.ActorOf(new FakeSandboxes().Publisher(Engine, Actors.Mesh));
+        RunUntilIdle();
         Engine.Networks.Add(Mesh.Engine(s_bridge, "alpha", driver: "bridge"));
         Engine.Containers.Add(Mesh.Container('d', "alpha-db-1", mode: "alpha") with { Networks = [s_bridge] });
         Engine.Details[s_db] = Mesh.Details('d', "alpha-db-1", endpoints: new EngineEndpoint(s_bridge, Mesh.EngineId('e'), ["DB"]) { NetworkName = "alpha" });
@@ -25,9 +27,9 @@ public sealed class InventoryTests : EngineTestKit
     {
         Engine.Hold("inspect d");
         Start();
-        Assert.Empty(_published);
+        Assert.All(_published, dns => Assert.Equal(EngineDns.None, dns));
         Do(() => Engine.Release("inspect d"));
-        Assert.Equal("alpha", Assert.Single(_published[0].LocalNames.Holders("db")).Network);
+        Assert.Equal("alpha", Assert.Single(_published[^1].LocalNames.Holders("db")).Network);
     }
 
     [Theory]

@@ -1,11 +1,12 @@
+using System.Text;
 using MeshNet.Actors.Docker;
-using MeshNet.Actors.Docker.Local;
 using MeshNet.Actors.Egress;
 using MeshNet.Actors.MeshNode;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 using MeshNet.Protocol.Egress;
+using MeshNet.Protocol.Mesh;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Actors.Tests.Egress;
@@ -23,9 +24,7 @@ public sealed class EgressActorTests : EngineTestKit
     [InlineData('b', false)]
     public void After_a_boot_a_link_is_closed_until_its_container_is_known_to_have_no_list(char id, bool staysClosed)
     {
-        BootLabels stored = new(_host.Store);
-        stored.Add(Mesh.EngineId('a'), Mesh.Labels((EgressList.Label, "none")));
-        stored.Save();
+        StoreList(Mesh.EngineId('a'));
         IActorRef containers = StartDaemon(containerId: "");
         Do(() => containers.Tell(FakeSandboxes.Joining(View, new(s_endpoint, s_demo, "/netns/1", true)), TestActor));
         Assert.Single(_kernel.Filtered);
@@ -77,12 +76,12 @@ public sealed class EgressActorTests : EngineTestKit
         Engine.Processes[id] = 41;
         IActorRef containers = StartDaemon(containerId: null);
 
-        Do(() => containers.Tell(new RuntimeStarting(id)));
+        Do(() => containers.Tell(new RuntimeStarting(id, [containers])));
         Advance(TimeSpan.FromMinutes(1));
         Assert.Single(_kernel.Filtered);
 
         Do(() => containers.Tell(ContainerTable.Empty.Listed(isListed ? [Mesh.Container('a', "web")] : [], default)));
-        Do(() => containers.Tell(RunningContainers.None));
+        Do(() => containers.Tell(InspectedContainers.None with { IsComplete = true }));
         Advance(TimeSpan.FromSeconds(10));
         Assert.Empty(_kernel.Filtered);
     }
@@ -102,9 +101,7 @@ public sealed class EgressActorTests : EngineTestKit
     [Fact]
     public void An_idle_container_is_read_every_25_seconds_and_a_new_link_is_filtered_at_once()
     {
-        BootLabels stored = new(_host.Store);
-        stored.Add(Mesh.EngineId('a'), Mesh.Labels((EgressList.Label, "none")));
-        stored.Save();
+        StoreList(Mesh.EngineId('a'));
         Engine.Processes[Mesh.EngineId('a')] = 41;
         _host.Links = _host.Links with { GatewayAddresses = [IPAddress.Parse("172.18.0.2")] };
         IActorRef containers = StartDaemon(Mesh.EngineId('a'));
@@ -162,6 +159,13 @@ public sealed class EgressActorTests : EngineTestKit
         ConnectionRecord record = Assert.Single(recorder.Take(View, site));
 
         Assert.Equal(("web", name), (record.Owner.Name, string.Concat(record.Names)));
+    }
+
+    private void StoreList(string id)
+    {
+        WireWriter labels = new();
+        labels.Map(Mesh.Labels((EgressList.Label, "none")));
+        _host.Store.Commit([new(Buckets.BootLabels, Encoding.UTF8.GetBytes(id), labels.ToArray())]);
     }
 
     /// <param name="containerId">That of the host's one endpoint; null for no endpoint.</param>

@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Tests.Docker;
 using MeshNet.Protocol.Services;

@@ -36,7 +36,6 @@ public sealed class DockerActor : WorkQueueActor
     private readonly IActorRef _labels;
     private readonly IActorRef _references;
     private readonly IActorRef _repair;
-    private readonly IActorRef _reconnect;
     private readonly CutOff _cutOff = new();
     private readonly OwnEndpoints _own = new();
 
@@ -65,7 +64,6 @@ public sealed class DockerActor : WorkQueueActor
         _options = options;
         _log = Context.GetLogger();
         _repair = Child("repair", () => new RepairActor(engine, processes, store, options));
-        _reconnect = Child("reconnect", () => new ReconnectActor(engine, processes, store, options));
         _references = Child("references", () => new ReferencesActor(processes, mesh.Mesh, _repair, options));
 
         // The child may start only after the first publication, and the repairer waits for its answer to that.
@@ -158,7 +156,7 @@ public sealed class DockerActor : WorkQueueActor
 
     /// <summary>
     /// Listing waits for the first view, because there is nothing to compare it with before. A listing also brings each
-    /// stage of a rejoin to the repairers.
+    /// stage of a rejoin to the repairer.
     /// </summary>
     private void OnView(MeshView view)
     {
@@ -370,7 +368,7 @@ public sealed class DockerActor : WorkQueueActor
         Publish(complete);
         _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);
-        _reconnect.Tell(new CutOffListed(_view!, listed.Listing.Engine.RootDirectory, _cutOff.Found));
+        _repair.Tell(new CutOffListed(_view!, _cutOff.Found));
         ReportProblems();
         if (isOpen)
         {

@@ -9,8 +9,8 @@ using MeshNet.Protocol.Services;
 namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
-/// Passes the inspected containers on: their names, aliases, labels and health to the mesh, their networks to DNS, and
-/// their <see cref="DetailsChecks"/> to the status.
+/// Passes the inspected containers on: their names, aliases, labels and health to the mesh, and their
+/// <see cref="DetailsChecks"/> to the status.
 /// </summary>
 internal sealed class DescribeActor : MatchingActor, IWithTimers
 {
@@ -19,7 +19,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private readonly MeshActors _mesh;
     private readonly DockerOptions _options;
     private readonly OwnEndpoints _own = new();
-    private readonly ContainerInventory _inventory = new();
     private readonly SharedStacks _stacks = new();
     private readonly StopDrain _drain;
     private readonly ListenWatch _listening;
@@ -45,11 +44,7 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         Receive<SignalNoted>(noted => _drain.OnNoted(noted.Id));
         Receive<StopDrain.NoSignal>(none => _drain.Undrain(none.Id));
         Receive<EngineListed>(OnListed);
-        Receive<EngineAway>(_ =>
-        {
-            _drain.ForgetAll();
-            Context.System.EventStream.Publish(_inventory.Current with { IsStale = true });
-        });
+        Receive<EngineAway>(_ => _drain.ForgetAll());
         Receive<MeshView>(See);
         Receive<GatewayStatus>(OnLeases);
         Receive<Acknowledged>(_ => { });
@@ -83,17 +78,9 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
 
         InspectedContainers former = _inspected;
         _inspected = inspected;
-        IEnumerable<string> changed = inspected.Running.KeysChangedSince(former.Running, ReferenceEquals)
-            .Union(inspected.Running.Values.Where(one => one.Endpoints.Any(IsOnNewNetwork)).Select(one => one.Id));
-        foreach (string id in changed)
+        foreach (string id in inspected.ChangedSince(former))
         {
             Describe(id);
-        }
-
-        // A partial inventory would let a mesh name win over that of a local container that is not inspected yet.
-        if (inspected.IsComplete)
-        {
-            Context.System.EventStream.Publish(_inventory.Current);
         }
 
         // A previous daemon may have published sharers, which each listing's pass withdraws.
@@ -101,10 +88,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         {
             PublishSharers();
         }
-
-        // A container's inspection can be answered before that of its network.
-        bool IsOnNewNetwork(EngineEndpoint one) =>
-            !former.Networks.ContainsKey(one.NetworkId) && inspected.Networks.ContainsKey(one.NetworkId);
     }
 
     private void OnLeases(GatewayStatus status)
@@ -227,13 +210,11 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         if (_inspected.Running.TryGetValue(id, out EngineContainerDetails? details))
         {
             Describe(details with { Health = HealthOf(details) });
-            _inventory.Put(details, _inspected, _view!);
         }
         else
         {
             Report(id, []);
             _stacks.Remove(id);
-            _inventory.Remove(id);
             _listening.Forget(id);
         }
     }

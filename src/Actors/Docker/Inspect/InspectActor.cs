@@ -26,7 +26,7 @@ internal sealed class InspectActor : WorkQueueActor
         {
             Queue.RemoveWaiting(_ => true);
             _awaited = null;
-            Publish(_known);
+            Publish(_known with { IsStale = true });
         });
         Receive<EngineEvent>(OnEvent);
         Receive<InspectionWanted>(wanted => Want(wanted.ContainerId));
@@ -121,7 +121,8 @@ internal sealed class InspectActor : WorkQueueActor
 
     private void Publish(InspectedContainers known)
     {
-        _known = known with { IsComplete = _awaited is { Count: 0 } };
+        bool isComplete = _awaited is { Count: 0 };
+        _known = known with { IsComplete = isComplete, IsStale = known.IsStale && !isComplete };
         Context.System.EventStream.Publish(_known);
     }
 

@@ -10,14 +10,12 @@ namespace MeshNet.Actors.Docker.Labels;
 /// <param name="process">The search for a starting container's process; null if it is already running.</param>
 internal sealed class AttachRequestActor(
     IEngine engine, IContainerProcesses processes, EngineDescription description, MeshActors mesh, DockerOptions options, LabelTarget container, ProcessSearch? process)
-    : RequestActor(options.Timeout)
+    : ConnectionRequestActor(mesh, options.Timeout)
 {
     private readonly LabelTarget _container = container;
     private readonly Task<StartingProcess> _process = process?.Result ?? Task.FromResult(new StartingProcess(0));
-    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly List<string> _problems = [];
     private readonly List<EndpointBound> _created = [];
-    private MeshView? _view;
     private EngineContainerDetails? _details;
     private string _hostname = "";
     private int _processId;
@@ -30,64 +28,177 @@ internal sealed class AttachRequestActor(
 
     protected override void PostStop() => process?.Dispose();
 
-    /// <summary>
-    /// Waits for the process first, because the endpoints need the hostname as an alias. Docker 20.10 and 26 write the hostname file after they report the start's
-    /// first event, but before they create the process.
-    /// </summary>
-    protected override void Begin()
+    protected override IEnumerable<Step> Steps()
     {
-        _process.PipeTo(NextReply);
-        Await<StartingProcess>("the container's process", _ => CreateEndpoints(), _ => CreateEndpoints());
+        // The endpoints need the hostname as an alias. Docker 20.10 and 26 write its file after they report the
+        // start's first event, but before they create the process.
+        yield return TryAwait("the container's process", _process, out Answer<StartingProcess> _);
+        yield return ReadView();
+        WithFiles(() => _hostname = processes.ReadHostname(description.RootDirectory, _container.Id));
+        yield return Sequence(CreateEndpoints());
+        yield return Sequence(AttachLinks());
+        yield return AskHooks();
+        yield return Sequence(ConnectGateway());
+        yield return Sequence(Serve());
+
+        // A dockerd that is starting answers only after all its containers run. The attach is repeated then.
+        if (_details is null && !_container.IsFromFile)
+        {
+            yield return Sequence(CompleteByInspection());
+        }
+
+        ResumeProcess();
+        Report(string.Join("; ", _problems.Distinct()));
     }
 
-    protected override void Fail(string reason) => End(reason);
+    protected override ContainerJoining Joining() =>
+        new(View, [.. _created.Select(one => one.Endpoint)], FindSandbox(), Request.Labels, UsesOwnGateway: true);
 
-    private void CreateEndpoints() => Ask<MeshView>(mesh.Mesh, GetMeshView.Instance, view =>
+    protected override void Fail(string reason)
     {
-        _view = view;
-        WithFiles(() => _hostname = processes.ReadHostname(description.RootDirectory, _container.Id));
-        if (Misplaced() is { } address)
-        {
-            Fail($"address {address} of the label {EngineNames.AddressLabel} is in none of its networks {Request.NetworkName}");
-        }
-        else
-        {
-            Create(0);
-        }
-    });
+        Report(reason);
+        Finish();
+    }
 
     /// <summary>A failure on one network does not keep the container off the others.</summary>
-    private void Create(int index)
+    private IEnumerable<Step> CreateEndpoints()
     {
-        if (index < Request.Networks.Length)
+        if (Misplaced() is { } address)
         {
-            Ask<EndpointBound>(
-                mesh.Mesh,
-                AttachRequest(index),
-                created =>
-                {
-                    _created.Add(created);
-                    Create(index + 1);
-                },
-                reason =>
-                {
-                    _problems.Add(reason);
-                    Create(index + 1);
-                });
+            yield return Abort(
+                $"address {address} of the label {EngineNames.AddressLabel} is in none of its networks {Request.NetworkName}");
         }
-        else if (_created.Count == 0)
+
+        for (int index = 0; index < Request.Networks.Length; index++)
         {
-            Fail(string.Join("; ", _problems));
+            yield return TryAsk(Mesh.Mesh, AttachRequest(index), out Answer<EndpointBound> created);
+            if (created.Error is { } refusal)
+            {
+                _problems.Add(refusal);
+            }
+            else
+            {
+                _created.Add(created.Value);
+            }
         }
-        else if (_process is { IsCompletedSuccessfully: true, Result: var found })
+
+        if (_created.Count == 0)
         {
-            OnProcess(found);
+            yield return Abort(string.Join("; ", _problems));
+        }
+    }
+
+    /// <summary>Uses the held process or, failing that, the one that the engine reports after the start.</summary>
+    private IEnumerable<Step> AttachLinks()
+    {
+        _processId = _process.IsCompletedSuccessfully ? CheckHold(_process.Result) : 0;
+        bool isAttached = _processId != 0;
+        foreach (EndpointBound created in _created.TakeWhile(_ => isAttached))
+        {
+            yield return TryAsk(Mesh.Driver, LinkRequest(created), out Answer<LinkReady> link);
+            isAttached = link.Error is null;
+        }
+
+        if (isAttached)
+        {
+            yield break;
+        }
+
+        yield return Sequence(Inspect());
+        _processId = _details!.ProcessId;
+        foreach (EndpointBound created in _created)
+        {
+            yield return Ask<LinkReady>(Mesh.Driver, LinkRequest(created), out _);
+        }
+    }
+
+    /// <summary>Sets up one egress for all networks, on the first that is not internal. A port conflict loses the published ports but not egress.</summary>
+    private IEnumerable<Step> ConnectGateway()
+    {
+        PublishedPorts published = PublishedPorts.Read(
+            [.. _container.IsBare ? _details?.Ports ?? [] : [], .. Request.Ports], description.DefaultBinding);
+        _problems.AddRange(published.Errors);
+        if (_created.FirstOrDefault(created => !IsInternal(created.Network)) is not { } first)
+        {
+            if (!Request.Ports.IsEmpty)
+            {
+                _problems.Add($"the label {EngineNames.PublishLabel} does nothing on an internal network, which is unreachable from outside: remove the label");
+            }
+
+            yield break;
+        }
+
+        ConnectGatewayBridge request = new(first.Endpoint, _container.Id, _processId, published.Ports)
+        {
+            Nat = NatEndpoint.Of(View, first),
+        };
+        yield return TryAsk(Mesh.Gateway, request, out Answer<Acknowledged> connected);
+        if (connected.Error is not { } reason)
+        {
+            yield break;
+        }
+
+        if (!published.Ports.IsEmpty)
+        {
+            yield return TryAsk(Mesh.Gateway, request with { Ports = [] }, out connected);
+        }
+
+        string repair = ShellCommand.Of(
+            $"free the port, or 'docker rm -f {_container.Name}' and create it again with another");
+        _problems.Add(connected.Error is null
+            ? $"its ports are not published: {reason}: {repair}"
+            : $"the container has no egress: {reason}");
+    }
+
+    /// <summary>Applies the hooks' rules to the container's links, and gives it DNS and its own name.</summary>
+    private IEnumerable<Step> Serve()
+    {
+        yield return AskHooks();
+        foreach (EndpointBound created in _created)
+        {
+            yield return TryAsk(Mesh.Names, new ServeSandbox(created.Endpoint), out Answer<Acknowledged> served);
+            _problems.AddRange(served.Error is { } refusal ? [refusal] : []);
+        }
+
+        AddOwnHost();
+    }
+
+    /// <summary>Only the inspection has the ports, and shows a file that is mounted over resolv.conf.</summary>
+    private IEnumerable<Step> CompleteByInspection()
+    {
+        string? assumed = ResolverFile;
+        yield return Sequence(Inspect());
+        if (_container.IsBare && !_details!.Ports.IsEmpty)
+        {
+            yield return Sequence(ConnectGateway());
+        }
+
+        if (ResolverFile == assumed)
+        {
+            AddOwnHost();
         }
         else
         {
-            Inspect(AttachInspected);
+            yield return Sequence(Serve());
         }
     }
+
+    /// <summary>Resumes the process first, because the inspection waits for the start to finish.</summary>
+    private IEnumerable<Step> Inspect()
+    {
+        ResumeProcess();
+        Task<EngineContainerDetails?> inspection = engine.InspectContainerAsync(_container.Id, CancellationToken.None);
+        yield return TryAwait("the engine", inspection, out Answer<EngineContainerDetails?> inspected);
+        _details = inspected.Value;
+        if (_details is not { Running: true })
+        {
+            _hasEnded = inspected.Error is null;
+            yield return Abort(inspected.Error ?? $"container {_container.Name} is no longer running");
+        }
+    }
+
+    private AttachLink LinkRequest(EndpointBound created) =>
+        new(created.Network, new(created.Endpoint, created.Address, created.Mac), _processId);
 
     private AttachContainer AttachRequest(int index) => new(
         Request.Networks[index],
@@ -119,9 +230,10 @@ internal sealed class AttachRequestActor(
             : null;
     }
 
-    private NetworkView? Named(string name) => _view!.Networks.Values.OpenByName(name);
+    private NetworkView? Named(string name) => View.Networks.Values.OpenByName(name);
 
-    private void OnProcess(StartingProcess found)
+    /// <returns>The id of the process; 0 if none was found.</returns>
+    private int CheckHold(StartingProcess found)
     {
         if (found.Error.Length != 0)
         {
@@ -133,14 +245,7 @@ internal sealed class AttachRequestActor(
             WarnRanEarly("its program had already begun when the daemon found it");
         }
 
-        if (found.Id == 0)
-        {
-            Inspect(AttachInspected);
-        }
-        else
-        {
-            Attach(found.Id, 0, _ => Inspect(AttachInspected));
-        }
+        return found.Id;
     }
 
     private void WarnRanEarly(string why) =>
@@ -157,102 +262,6 @@ internal sealed class AttachRequestActor(
         process?.Dispose();
     }
 
-    /// <summary>Resumes the process first, because the inspection waits for the start to finish.</summary>
-    private void Inspect(Action then)
-    {
-        ResumeProcess();
-        engine.InspectContainerAsync(_container.Id, CancellationToken.None).PipeTo(NextReply, success: details => new Inspected(details));
-        Await<Inspected>("the engine", inspected =>
-        {
-            _details = inspected.Details;
-            if (_details is not { Running: true })
-            {
-                _hasEnded = true;
-                Fail($"container {_container.Name} is no longer running");
-            }
-            else
-            {
-                then();
-            }
-        });
-    }
-
-    private void AttachInspected() => Attach(_details!.ProcessId, 0, Fail);
-
-    private void Attach(int processId, int index, Action<string> otherwise)
-    {
-        _processId = processId;
-        if (index == _created.Count)
-        {
-            Announce(() => Connect(() => Announce(() => Serve(0))));
-            return;
-        }
-
-        (NetworkId network, EndpointId endpoint, uint address, MacAddress mac) = _created[index];
-        Ask<LinkReady>(
-            mesh.Driver, new AttachLink(network, new(endpoint, address, mac), processId), _ => Attach(processId, index + 1, otherwise), otherwise);
-    }
-
-    /// <summary>Sets up one egress for all networks, on the first that is not internal. A port conflict loses the published ports but not egress.</summary>
-    private void Connect(Action then)
-    {
-        PublishedPorts published = PublishedPorts.Read(
-            [.. _container.IsBare ? _details?.Ports ?? [] : [], .. Request.Ports], description.DefaultBinding);
-        _problems.AddRange(published.Errors);
-        if (_created.FirstOrDefault(created => !IsInternal(created.Network)) is not { } first)
-        {
-            if (!Request.Ports.IsEmpty)
-            {
-                _problems.Add($"the label {EngineNames.PublishLabel} does nothing on an internal network, which is unreachable from outside: remove the label");
-            }
-
-            then();
-            return;
-        }
-
-        Connect(first, published.Ports, then, reason =>
-        {
-            if (published.Ports.IsEmpty)
-            {
-                _problems.Add($"the container has no egress: {reason}");
-                then();
-                return;
-            }
-
-            string repair = ShellCommand.Of(
-                $"free the port, or 'docker rm -f {_container.Name}' and create it again with another");
-            Action withoutPorts = () =>
-            {
-                _problems.Add($"its ports are not published: {reason}: {repair}");
-                then();
-            };
-            Connect(first, [], withoutPorts, _ =>
-            {
-                _problems.Add($"the container has no egress: {reason}");
-                then();
-            });
-        });
-    }
-
-    private void Connect(EndpointBound first, ImmutableArray<PublishedPort> ports, Action then, Action<string> otherwise)
-    {
-        ConnectGatewayBridge request = new(first.Endpoint, _container.Id, _processId, ports)
-        {
-            Nat = NatEndpoint.Of(_view!, first),
-        };
-        Ask<Acknowledged>(mesh.Gateway, request, _ => then(), otherwise);
-    }
-
-    private void Announce(Action then) => AskJoinHooks(
-        mesh,
-        view => new(
-            view,
-            [.. _created.Select(one => one.Endpoint)],
-            FindSandbox(),
-            Request.Labels,
-            UsesOwnGateway: true),
-        then);
-
     private NameSandbox FindSandbox()
     {
         string? file = ResolverFile;
@@ -266,26 +275,7 @@ internal sealed class AttachRequestActor(
         };
     }
 
-    private bool IsInternal(NetworkId network) => _view!.Networks.TryGetValue(network, out NetworkView? known) && known.Record.Internal;
-
-    private void Serve(int index)
-    {
-        if (index == _created.Count)
-        {
-            Complete();
-            return;
-        }
-
-        Ask<Acknowledged>(
-            mesh.Names,
-            new ServeSandbox(_created[index].Endpoint),
-            _ => Serve(index + 1),
-            reason =>
-            {
-                _problems.Add(reason);
-                Serve(index + 1);
-            });
-    }
+    private bool IsInternal(NetworkId network) => View.Networks.TryGetValue(network, out NetworkView? known) && known.Record.Internal;
 
     /// <summary>
     /// Docker lists a container in its own hosts file only if it gave it an address. This runs again after the inspection, which reports the domain. By then Docker 26
@@ -312,53 +302,15 @@ internal sealed class AttachRequestActor(
         }
     }
 
-    private void Complete()
+    private void Report(string error)
     {
-        AddOwnHost();
-
-        // A dockerd that is starting answers only after all its containers run. The attach is repeated then.
-        if (_details is not null || _container.IsFromFile)
-        {
-            ResumeProcess();
-            End(string.Join("; ", _problems.Distinct()));
-            return;
-        }
-
-        string? assumed = ResolverFile;
-        Inspect(() =>
-        {
-            // Only the inspection shows whether another file is mounted over the engine's resolv.conf.
-            Action next = ResolverFile == assumed ? Complete : () => Announce(() => Serve(0));
-            if (_details!.Ports.IsEmpty || !_container.IsBare)
-            {
-                next();
-            }
-            else
-            {
-                Connect(next);
-            }
-        });
-    }
-
-    private void End(string error)
-    {
-        foreach (EndpointBound created in _created)
-        {
-            _log.Info(
-                "endpoint {0}: container {1} has {2} in network {3}, by its label",
-                created.Endpoint.ToShortString(), new About(null, created.NetworkName, _container.Name).Says(_container.Name), created.AddressText,
-                created.Network.ToShortString());
-        }
-
+        _created.ForEach(created => LogAddress(created, _container.Name, ", by its label"));
         Context.Parent.Tell(new AttachDone(_container.Id, string.Join(',', _created.Select(created => created.AddressText)), error)
         {
             HasEnded = _hasEnded,
             ProcessId = _details?.ProcessId ?? _processId,
         });
-        Finish();
     }
-
-    private sealed record Inspected(EngineContainerDetails? Details);
 }
 
 /// <param name="Address">The container's addresses; empty if it got none.</param>

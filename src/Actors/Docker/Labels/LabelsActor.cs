@@ -392,7 +392,7 @@ internal sealed class LabelsActor : WorkQueueActor
     /// <summary>Called about 70 ms before the first instruction, and perhaps twice. The event that the run before has died may still be on its way.</summary>
     private void OnStarting(string id)
     {
-        Context.System.EventStream.Publish(new RuntimeStarting(id));
+        Context.System.EventStream.Publish(new RuntimeStarting(id, _mesh.JoinHooks));
         if (!_containers.TryGetValue(id, out LabelledContainer? known))
         {
             Recall(id, StartPhase.Begun);

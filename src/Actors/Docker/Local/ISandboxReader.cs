@@ -21,10 +21,3 @@ public interface ISandboxReader : IBlockingAdapter
     /// <param name="changed">Called from any thread when one of the host's links has changed; must not block.</param>
     IDisposable? WatchLinks(Action changed);
 }
-
-/// <summary>
-/// On the event stream, after the containers that have this process: it waits before its first instruction. The egress
-/// actor closes its interfaces. If it has a stand-in endpoint, the DNS actor then restricts its lookups.
-/// </summary>
-/// <param name="Process">The last of those actors disposes of it.</param>
-public sealed record ProcessHeld(StartingProcess Process, EndpointId StandIn);

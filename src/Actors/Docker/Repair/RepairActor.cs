@@ -6,9 +6,9 @@ using MeshNet.Protocol.Containers;
 namespace MeshNet.Actors.Docker.Repair;
 
 /// <summary>
-/// The only actor that changes stopped containers. The work queue's keys are their ids. A step inspects the container,
-/// which waits for the end of a start. It then gives it back its networks or, once it has them all and its dependencies
-/// run, starts it by the rule of <see cref="FailedStarts"/>.
+/// The only actor that changes containers. The work queue's keys are their ids. A step inspects the container, which
+/// waits for the end of a start. It then renews one of its <see cref="Reconnections"/>, gives it back its networks or,
+/// once it has them all and its dependencies run, starts it by the rule of <see cref="FailedStarts"/>.
 /// </summary>
 internal sealed class RepairActor : WorkQueueActor, IBlocks
 {
@@ -23,6 +23,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     private readonly BackOff _backOff;
     private readonly DroppedNetworks _dropped;
     private readonly FailedStarts _starts;
+    private readonly Reconnections _reconnections;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ProblemReporter _reporter = new(Context.System);
     private readonly SortedDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
@@ -30,6 +31,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     /// <summary>The names of starting containers that are not in the table yet.</summary>
     private readonly SortedSet<string> _connecting = new(StringComparer.Ordinal);
 
+    /// <summary>Those that wait for their turn to request an address, by a start or a new connection.</summary>
     private readonly Queue<EngineContainerDetails> _startable = [];
     private int _starting;
 
@@ -56,6 +58,12 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         _backOff = options.Again;
         _dropped = new(store, ReadConfig);
         _starts = new(store);
+        _reconnections = new(store);
+        Receive<CutOffListed>(listed =>
+        {
+            _reconnections.Follow(listed);
+            Continue(_reconnections.Due.Select(one => one.Id));
+        });
         Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ =>
         {
@@ -75,6 +83,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         Receive<NotInspected>(OnNotInspected);
         Receive<Restored>(OnRestored);
         Receive<Started>(OnStarted);
+        Receive<Reconnected>(OnReconnected);
     }
 
     protected override void PreStart() => Context.System.EventStream.Subscribe<ContainerConnecting>(Self);
@@ -87,7 +96,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
 
     protected override void StartSteps()
     {
-        Queue.RemoveWaiting(id => _description is null || !_containers.MayHave(id));
+        Queue.RemoveWaiting(id => _description is null || !(_containers.MayHave(id) || IsCutOff(id)));
         foreach (string id in _stale is null ? [] : Queue.StartDue(Now))
         {
             Await(
@@ -200,6 +209,11 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     {
         string id = step.Id;
         _dropped.EndStart(id, step.AtRisk);
+        if (step.Container is null)
+        {
+            Array.ForEach([.. _reconnections.Due.Where(one => one.Id == id)], _reconnections.End);
+        }
+
         if (step.Container is not { } container || _description is null)
         {
             EndStep(id);
@@ -216,7 +230,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         bool isToStart = _starts.Judge(container, () => ReadConfig(id) is { IsStoppedByUser: true })
             && step.AllowsRetry
             && _dropped.Of(id) is null or { Lost.IsEmpty: true };
-        if (stale.Length > 0 || !dropped.IsEmpty)
+        if (!IsCutOff(id) && (stale.Length > 0 || !dropped.IsEmpty))
         {
             Await(
                 RestoreAsync(id, dropped, stale),
@@ -224,7 +238,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
                 failure => new Restored(container, stale, IsReconnected: false, failure.Message));
             Continue();
         }
-        else if (!isToStart)
+        else if (!isToStart && !IsCutOff(id))
         {
             EndStep(id);
         }
@@ -296,6 +310,12 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         while (_startable.TryPeek(out EngineContainerDetails? next) && HasRoomFor(next.Id))
         {
             _startable.Dequeue();
+            if (IsCutOff(next.Id))
+            {
+                Reconnect(next.Id);
+                continue;
+            }
+
             if (!_starts.Has(next.Id))
             {
                 // A user has started it while it waited for its turn, and may have stopped it again.
@@ -310,6 +330,60 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
                 () => new Started(next, Error: null),
                 failure => new Started(next, failure.Message));
         }
+    }
+
+    private bool IsCutOff(string id) => _reconnections.Due.Any(one => one.Id == id);
+
+    private void Reconnect(string id)
+    {
+        StoredContainer? stored = ReadConfig(id);
+        Reconnection? connection = stored is null ? null : _reconnections.Begin(id, stored);
+        if (connection is null || !Save(_reconnections.Save))
+        {
+            // If it is still cut off, every listing brings it up again.
+            EndStep(id);
+            Continue(IsCutOff(id) ? [] : [id]);
+            return;
+        }
+
+        _starting++;
+        _isStartingAlone = true;
+        Await(
+            ReconnectAsync(id, connection.Settings, isConnected: stored!.Has(connection.Settings.Name)),
+            () => new Reconnected(connection, Error: null),
+            failure => new Reconnected(connection, failure.Message));
+    }
+
+    private async Task ReconnectAsync(string id, ConfiguredNetwork network, bool isConnected)
+    {
+        if (isConnected)
+        {
+            await _engine.DisconnectAsync(network.Name, id, CancellationToken.None);
+        }
+
+        await _engine.ConnectAsync(id, network, CancellationToken.None);
+    }
+
+    private void OnReconnected(Reconnected step)
+    {
+        _starting--;
+        (string id, string name, string network, _) = step.Connection.Container;
+        if (step.Error is null)
+        {
+            _log.Info("container {0} was connected to network {1} again, after this host's rejoin", name, network);
+            _reconnections.End(step.Connection.Container);
+            EndStep(id);
+            Continue(id);
+        }
+        else
+        {
+            _log.Warning("container {0}: connecting it to network {1} again: {2}", name, network, step.Error);
+            Fail(id, DroppedNetworks.ToProblem(name, step.Connection.Settings));
+            Queue.Failed(id, Now);
+            Continue();
+        }
+
+        StartNext();
     }
 
     private bool HasRoomFor(string id) =>
@@ -357,6 +431,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         StartSteps();
         _reporter.Report(_dropped.Problems.Concat(_failures.Values.Select(failure => failure.Problem)));
         Save(_dropped.Save);
+        Save(_reconnections.Save);
     }
 
     private StoredContainer? ReadConfig(string id)
@@ -372,15 +447,18 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         }
     }
 
-    private static void Save(Action save)
+    /// <returns>Whether it succeeded.</returns>
+    private static bool Save(Action save)
     {
         try
         {
             save();
+            return true;
         }
         catch (StoreException failure)
         {
             Notify("the state of Docker's containers could not be saved", failure);
+            return false;
         }
     }
 
@@ -396,6 +474,8 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
 
     private sealed record Restored(
         EngineContainerDetails Container, StaleReference[] Stale, bool IsReconnected, string? Error);
+
+    private sealed record Reconnected(Reconnection Connection, string? Error);
 
     private sealed record Started(EngineContainerDetails Container, string? Error);
 }

@@ -1,4 +1,4 @@
-namespace MeshNet.Actors.Docker.Labels;
+namespace MeshNet.Actors.Docker;
 
 /// <summary>The search for a starting container's process, which is then held until <see cref="Dispose"/>.</summary>
 internal sealed class ProcessSearch : IDisposable

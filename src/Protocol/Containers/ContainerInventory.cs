@@ -1,16 +1,37 @@
-using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Dns;
 
-namespace MeshNet.Actors.Docker.Describe;
+namespace MeshNet.Protocol.Containers;
 
-/// <summary>Builds <see cref="RunningContainers"/> incrementally from the engine's inspections.</summary>
+/// <summary>Builds <see cref="EngineDns"/> incrementally from the engine's inspections.</summary>
 internal sealed class ContainerInventory
 {
     private readonly SortedDictionary<string, Entry> _containers = new(StringComparer.Ordinal);
+    private InspectedContainers _inspected = InspectedContainers.None;
+    private EngineDns _current = EngineDns.None;
+    private EngineDns _complete = EngineDns.None;
 
-    public RunningContainers Current { get; private set; } = RunningContainers.None;
+    /// <returns>The last complete result: a partial one could let a mesh name win over a local container's.</returns>
+    public EngineDns Follow(InspectedContainers inspected, MeshView view)
+    {
+        foreach (string id in inspected.ChangedSince(_inspected))
+        {
+            if (inspected.Running.TryGetValue(id, out EngineContainerDetails? container))
+            {
+                Put(container, inspected, view);
+            }
+            else
+            {
+                Replace(id, Entry.None, ContainerDns.Default);
+                _containers.Remove(id);
+            }
+        }
 
-    public void Put(EngineContainerDetails container, InspectedContainers inspected, MeshView view)
+        _inspected = inspected;
+        _complete = inspected.IsComplete ? _current : _complete with { IsStale = inspected.IsStale };
+        return _complete;
+    }
+
+    private void Put(EngineContainerDetails container, InspectedContainers inspected, MeshView view)
     {
         ImmutableSortedDictionary<string, EngineNetwork> networks = inspected.Networks;
         ILookup<bool, EngineEndpoint> byIsMesh = container.Endpoints.Where(one => one.EndpointId.Length > 0)
@@ -45,12 +66,6 @@ internal sealed class ContainerInventory
             ]);
         Replace(container.Id, entry, dns);
         _containers[container.Id] = entry;
-    }
-
-    public void Remove(string containerId)
-    {
-        Replace(containerId, Entry.None, ContainerDns.Default);
-        _containers.Remove(containerId);
     }
 
     /// <summary>Docker's predefined networks have no DNS.</summary>
@@ -88,14 +103,14 @@ internal sealed class ContainerInventory
     private void Replace(string containerId, Entry entry, ContainerDns dns)
     {
         Entry former = _containers.GetValueOrDefault(containerId, Entry.None);
-        LocalNames names = Current.LocalNames;
+        LocalNames names = _current.LocalNames;
         if (!former.Names.SequenceEqual(entry.Names))
         {
             names = former.Names.Aggregate(names, (all, one) => all.Without(one.Name, one.Network, one.Address));
             names = entry.Names.Aggregate(names, (all, one) => all.With(one.Name, one.Network, one.Address));
         }
 
-        Current = new(Current.ByEndpoint.RemoveRange(former.Endpoints).SetItems(entry.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint, dns))), names);
+        _current = new(_current.ByEndpoint.RemoveRange(former.Endpoints).SetItems(entry.Endpoints.Select(endpoint => KeyValuePair.Create(endpoint, dns))), names);
     }
 
     private static NetworkRank RankOf(EngineEndpoint endpoint, EngineNetwork? network)
