@@ -56,9 +56,18 @@ public interface IEngine
     /// <summary>Creates a MeshNet network and returns its engine id. The engine calls the plugin meanwhile.</summary>
     Task<string> CreateNetworkAsync(EngineNetworkSpec network, CancellationToken cancellationToken);
 
-    /// <summary>Whether the engine is running a prune of networks.</summary>
+    /// <summary>What the engine is in the middle of; null if it does not tell.</summary>
+    Task<EngineActivity?> ReadActivityAsync(CancellationToken cancellationToken);
+
+    /// <summary>Whether the engine is running a prune of any kind.</summary>
     Task<bool> IsPruningAsync(CancellationToken cancellationToken);
 
     /// <summary>Removes a network; the engine calls our plugin back meanwhile. One that is already gone is not an error.</summary>
     Task RemoveNetworkAsync(string id, CancellationToken cancellationToken);
 }
+
+/// <summary>The requests that an engine has under way. No call or event tells them before their end.</summary>
+/// <param name="Removals">The removals of a network that wait for a plugin's answer, other than a prune's.</param>
+/// <param name="IsPruneRemoving">A prune waits for that answer too. It removes one network at a time.</param>
+/// <param name="Stops">The stops and restarts that wait for their container's exit.</param>
+public sealed record EngineActivity(int Removals, bool IsPruneRemoving, int Stops);

@@ -20,6 +20,7 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
     private bool _isEngineConnected;
     private AddressTurn? _lastTurn;
     private string? _importing;
+    private NetworkRemoval[] _removals = [];
 
     /// <summary>This host's endpoints in the first view. The features read them all before serving a join.</summary>
     private (int Endpoints, TimeSpan Until) _adoption;
@@ -225,8 +226,11 @@ public sealed class PluginActor : MatchingActor, IWithStash, IWithTimers
             && _view.Networks.TryGetValue(id, out NetworkView? network)
             && network.Record.Name == _importing;
         UnbindNetwork request = unbind with { IsReplacement = isReplacement };
+        NetworkRemoval[] earlier = [.. _removals.Where(one => !one.IsAnswered)];
+        NetworkRemoval removal = new(earlier);
+        _removals = [.. earlier, removal];
         Context.ActorOf(PropsFactory.Create(
-            () => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, request, caller)));
+            () => new UnbindRequestActor(_engine, mesh.Mesh, _options.Timeout, request, caller, removal)));
     }
 
     /// <summary>

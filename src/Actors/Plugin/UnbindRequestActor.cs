@@ -11,7 +11,8 @@ namespace MeshNet.Actors.Plugin;
 /// the next command can rely on the outcome: other hosts have followed a removal, and a pruned network that the mesh
 /// keeps is back (docs/internals/design/networks.md).
 /// </summary>
-internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller)
+internal sealed class UnbindRequestActor(
+    IEngine engine, IActorRef mesh, TimeSpan timeout, UnbindNetwork unbind, IActorRef caller, NetworkRemoval removal)
     : RequestActor(timeout)
 {
     /// <summary>Limit on waits for other hosts; a container's removal reaches all of them within milliseconds.</summary>
@@ -27,14 +28,10 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private string _name = "";
     private bool _isPrune;
 
-    protected override void Begin()
-    {
-        ListAsync().PipeTo(NextReply);
-        Await<Listed>(
-            "the engine",
-            listed => Ask<MeshView>(mesh, GetMeshView.Instance, view => Report(listed, view)),
-            _ => CheckForPrune());
-    }
+    /// <summary>A prune has the same effect on this network as a user's removal.</summary>
+    private bool _isSameForPrune;
+
+    protected override void Begin() => Run(Steps());
 
     protected override void Fail(string reason)
     {
@@ -53,81 +50,90 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
     private async Task<Listed> ListAsync() => new(
         await engine.ListNetworksAsync(CancellationToken.None), await engine.ListContainersAsync(CancellationToken.None));
 
-    private void Report(Listed listed, MeshView view)
+    private IEnumerable<Step> Steps()
     {
-        ReportNetworkUses report = new NetworkReferences(listed.Networks, view).Report(listed.Containers);
-        NetworkId bound = view.Bindings.GetValueOrDefault(unbind.EngineNetworkId);
-        if (view.Networks.GetValueOrDefault(bound) is { Closing: false } open
-            && view.Bindings.Values.Count(id => id == open.Id) == 1)
+        Task<EngineActivity?> reading = engine.ReadActivityAsync(CancellationToken.None);
+        yield return TryAwait("the engine", reading, out Answer<EngineActivity?> activity);
+        bool? isPrune = removal.IsPrune(activity.Value);
+        yield return Sequence(ReportUses());
+        if (isPrune is null && !_isSameForPrune)
+        {
+            yield return TryAwait("the engine", engine.IsPruningAsync(CancellationToken.None), out Answer<bool> isAny);
+            isPrune = isAny.Value;
+        }
+
+        _isPrune = isPrune == true && !_isSameForPrune;
+        yield return TryAsk(mesh, unbind with { IsPrune = _isPrune }, out Answer<Acknowledged> done);
+        if (done.Error is { } refusal)
+        {
+            yield return Sequence(_isPrune ? AwaitReturn() : []);
+            yield return Abort(refusal);
+        }
+
+        yield return Exchange();
+        End(done.Value);
+    }
+
+    private IEnumerable<Step> ReportUses()
+    {
+        yield return TryAwait("the engine", ListAsync(), out Answer<Listed> listed);
+        if (listed.Error is not null)
+        {
+            yield break;
+        }
+
+        yield return Ask(mesh, GetMeshView.Instance, out Answer<MeshView> view);
+        NetworkId bound = view.Value.Bindings.GetValueOrDefault(unbind.EngineNetworkId);
+        if (view.Value.Networks.GetValueOrDefault(bound) is { Closing: false } open
+            && view.Value.Bindings.Values.Count(id => id == open.Id) == 1)
         {
             _open = open.Id;
             _name = open.Record.Name;
         }
 
         // Of several hosts that remove the network at once, the last thus sees that none uses it.
-        Ask<Acknowledged>(mesh, report, _ => Exchange(() => WaitForOthers(WaitsMax)), _ => CheckForPrune());
+        NetworkReferences references = new(listed.Value.Networks, view.Value);
+        yield return TryAsk(mesh, references.Report(listed.Value.Containers), out Answer<Acknowledged> reported);
+        if (reported.Error is not null)
+        {
+            yield break;
+        }
+
+        yield return Exchange();
+        yield return Ask(mesh, GetMeshView.Instance, out view);
+        for (int left = WaitsMax; left > 0 && IsOnlyReferredToElsewhere(view.Value); left--)
+        {
+            yield return Pause;
+            yield return Ask(mesh, GetMeshView.Instance, out view);
+        }
+
+        _isSameForPrune = IsSameForPrune(view.Value);
     }
 
-    private void Exchange(Action then)
-    {
-        if (_open is null)
-        {
-            then();
-        }
-        else
-        {
-            Ask<Acknowledged>(mesh, new AwaitPeers(_open), _ => then(), _ => then());
-        }
-    }
+    private Step Exchange() => _open is null ? Sequence([]) : TryAsk<Acknowledged>(mesh, new AwaitPeers(_open), out _);
 
-    private void WaitForOthers(int left) => Ask<MeshView>(mesh, GetMeshView.Instance, view =>
-    {
-        if (left == 0 || !IsOnlyReferredToElsewhere(view))
-        {
-            FindCause(view);
-            return;
-        }
-
-        Pause(() => WaitForOthers(left - 1));
-    });
-
-    private void FindCause(MeshView view)
+    private bool IsSameForPrune(MeshView view)
     {
         NetworkView? network = _open is { } id ? view.Networks.GetValueOrDefault(id) : null;
         bool isIdle = network is { Endpoints.IsEmpty: true } && !network.Users.Any();
-        bool isSameForPrune = network is null || (isIdle && KeepLabel.MayPrune(view.Self, network));
+        bool isSame = network is null || (isIdle && KeepLabel.MayPrune(view.Self, network));
 
         // dockerd hides the network before this call, so a listing may have dropped its binding.
-        if (isSameForPrune && view.Bindings.ContainsKey(unbind.EngineNetworkId))
-        {
-            Unbind();
-        }
-        else
-        {
-            CheckForPrune();
-        }
+        return isSame && view.Bindings.ContainsKey(unbind.EngineNetworkId);
     }
 
-    private void CheckForPrune()
+    private IEnumerable<Step> AwaitReturn()
     {
-        engine.IsPruningAsync(CancellationToken.None).PipeTo(NextReply);
-        Await<bool>("the engine", Unbind, _ => Unbind());
-    }
-
-    private void AwaitReturn(string refusal, int left)
-    {
-        if (left == 0)
+        for (int left = ReturnWaitsMax; left > 0; left--)
         {
-            Fail(refusal);
-            return;
+            yield return Pause;
+            yield return Ask(mesh, GetMeshView.Instance, out Answer<MeshView> view);
+            yield return TryAwait("the engine", ListAsync(), out Answer<Listed> listed);
+            if (listed.Error is not null || IsBack(listed.Value, view.Value))
+            {
+                yield break;
+            }
         }
-
-        Pause(() => Ask<MeshView>(mesh, GetMeshView.Instance, view =>
-        {
-            ListAsync().PipeTo(NextReply);
-            Await<Listed>(
-                "the engine", listed => AwaitReturn(refusal, IsBack(listed, view) ? 0 : left - 1), _ => Fail(refusal));
-        }));
     }
 
     private bool IsBack(Listed listed, MeshView view) =>
@@ -147,18 +153,9 @@ internal sealed class UnbindRequestActor(IEngine engine, IActorRef mesh, TimeSpa
         && network.Users.Any()
         && !network.Users.Contains(view.Self);
 
-    private void Unbind(bool isPrune = false)
-    {
-        _isPrune = isPrune;
-        Ask<Acknowledged>(
-            mesh,
-            unbind with { IsPrune = isPrune },
-            done => Exchange(() => End(done)),
-            refusal => AwaitReturn(refusal, isPrune ? ReturnWaitsMax : 0));
-    }
-
     private void End(object answer)
     {
+        removal.End();
         caller.Tell(answer);
         Finish();
     }

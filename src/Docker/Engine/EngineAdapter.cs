@@ -161,11 +161,11 @@ public sealed class EngineAdapter(IDockerClient engine, TimeProvider clock, Imag
     public Task<string> CreateNetworkAsync(NetworksCreateParameters network, CancellationToken cancellationToken) => Call(async () =>
         NotNull(await engine.Networks.CreateNetworkAsync(network, cancellationToken)).ID);
 
-    /// <summary>A prune of containers may end between two of these questions, so the first is repeated.</summary>
-    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Call(async () =>
-        await IsAnyPruneRunningAsync(cancellationToken)
-        && (Extras is null || !await Extras.IsPruningContainersAsync(cancellationToken))
-        && await IsAnyPruneRunningAsync(cancellationToken));
+    public Task<EngineActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
+        Call(async () => Extras is null ? null : await Extras.ReadActivityAsync(cancellationToken));
+
+    public Task<bool> IsPruningAsync(CancellationToken cancellationToken) =>
+        Call(() => IsAnyPruneRunningAsync(cancellationToken));
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => Do(async () =>
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
+using MeshNet.Actors.Docker;
 
 namespace MeshNet.Docker.Engine;
 
@@ -22,20 +23,24 @@ public sealed partial class EngineExtras(HttpClient http) : IDisposable
         return shown?.Descriptor?.Digest == variant.Digest ? EngineRecords.Sorted(shown.Config?.Labels) : null;
     }
 
-    /// <summary>
-    /// Whether the prune that is running is one of containers. Both kinds share one lock, and no call or event tells
-    /// them apart before their end, so this looks for that function in the stacks of dockerd's goroutines.
-    /// </summary>
-    /// <returns>False if it is not known.</returns>
-    internal async Task<bool> IsPruningContainersAsync(CancellationToken cancellationToken)
+    /// <summary>Looks for their functions in the stacks of dockerd's goroutines.</summary>
+    internal async Task<EngineActivity?> ReadActivityAsync(CancellationToken cancellationToken)
     {
         Uri path = new("/debug/pprof/goroutine?debug=1", UriKind.Relative);
         using HttpResponseMessage response = await http.GetAsync(path, cancellationToken);
-        return ContainerPrune().IsMatch(await response.Content.ReadAsStringAsync(cancellationToken));
+        MatchCollection stacks = Stack().Matches(await response.Content.ReadAsStringAsync(cancellationToken));
+        int removals = Count("remote.(*driver).DeleteNetwork+");
+        int prunes = Count("remote.(*driver).DeleteNetwork+", "Prune");
+        return stacks.Count == 0 ? null : new(removals - prunes, prunes > 0, Count("(*Daemon).containerStop+"));
+
+        int Count(params string[] functions) => stacks
+            .Where(stack => functions.All(name => stack.Value.Contains(name, StringComparison.Ordinal)))
+            .Sum(stack => int.Parse(stack.Groups["count"].ValueSpan, CultureInfo.InvariantCulture));
     }
 
-    [GeneratedRegex(@"\(\*Daemon\)\.Containers?Prune\b")]
-    private static partial Regex ContainerPrune();
+    /// <summary>The number of goroutines with one stack, and a line for each of its functions.</summary>
+    [GeneratedRegex(@"^(?<count>[0-9]{1,6}) @.*(\n#.*)+", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex Stack();
 
     private sealed record Platform(string Os, string Architecture, string Variant);
 

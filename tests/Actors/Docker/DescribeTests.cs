@@ -375,6 +375,31 @@ public sealed class DescribeTests : EngineTestKit
         Assert.Equal([EndpointHealth.Stopping, EndpointHealth.Healthy, EndpointHealth.Stopping], Healths());
     }
 
+    [Theory]
+    [InlineData(1, false, true)]
+    [InlineData(2, true, true)]
+    [InlineData(1, true, false)]
+    [InlineData(0, false, false)]
+    public void Any_signal_is_a_stop_while_a_docker_stop_waits_for_it(int stops, bool isOtherStopping, bool isStop)
+    {
+        ShareName();
+        Inspectable();
+        StartWithWeb();
+        Engine.Activity = new(Removals: 0, IsPruneRemoving: false, stops);
+        if (isOtherStopping)
+        {
+            Do(() => Engine.EmitSignal(Mesh.EngineId('9'), 15));
+        }
+
+        Do(() => Engine.EmitSignal(Web, 2));
+        Advance(TimeSpan.FromSeconds(8));
+        Assert.Equal(isStop ? [EndpointHealth.Stopping] : [], Healths());
+
+        Engine.Activity = Engine.Activity with { Stops = 0 };
+        Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(isStop ? [EndpointHealth.Stopping, EndpointHealth.Healthy] : [], Healths());
+    }
+
     [Fact]
     public void A_container_that_is_stopping_still_lets_in_only_whom_it_did()
     {

@@ -266,6 +266,10 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
 
     public bool IsPruning { get; set; }
 
+    public EngineActivity? Activity { get; set; }
+
+    public Task<EngineActivity?> ReadActivityAsync(CancellationToken cancellationToken) => Task.FromResult(Activity);
+
     public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Task.FromResult(IsPruning);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) =>

@@ -93,6 +93,9 @@ internal sealed class EngineAdapter(Engine engine) : IEngine, IContainerProcesse
         Answer(() => engine.Containers.Values.Select(Row)
             .Where(container => container.IsNewOrRemoved).ToImmutableArray());
 
+    public Task<EngineActivity?> ReadActivityAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<EngineActivity?>(null);
+
     public Task<bool> IsPruningAsync(CancellationToken cancellationToken) => Answer(() => engine.IsPruning);
 
     public Task RemoveNetworkAsync(string id, CancellationToken cancellationToken) => AsApi(RemoveAsync(id));

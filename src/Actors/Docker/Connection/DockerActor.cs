@@ -77,7 +77,7 @@ public sealed class DockerActor : WorkQueueActor
         [
             Child("mirror", () => new MirrorActor(engine, mesh, options)),
             _labels,
-            Child("describe", () => new DescribeActor(processes, inspector, mesh, options)),
+            Child("describe", () => new DescribeActor(engine, processes, inspector, mesh, options)),
             _repair,
             .. processTable is null ? [] : new[] { Child("exits", () => new ExitWatchActor(processTable, mesh.Mesh)) },
             inspector,

@@ -12,7 +12,7 @@ namespace MeshNet.Actors.Docker.Describe;
 /// Passes the inspected containers on: their names, aliases, labels and health to the mesh, and their
 /// <see cref="DetailsChecks"/> to the status.
 /// </summary>
-internal sealed class DescribeActor : MatchingActor, IWithTimers
+internal sealed class DescribeActor : TaskActor, IWithTimers
 {
     private readonly IContainerProcesses _processes;
     private readonly IActorRef _inspector;
@@ -29,7 +29,8 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     private MeshView? _view;
     private IDisposable? _signals;
 
-    public DescribeActor(IContainerProcesses processes, IActorRef inspector, MeshActors mesh, DockerOptions options)
+    public DescribeActor(
+        IEngine engine, IContainerProcesses processes, IActorRef inspector, MeshActors mesh, DockerOptions options)
     {
         _processes = processes;
         _inspector = inspector;
@@ -43,6 +44,11 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
         Receive<EngineEvent>(OnEvent);
         Receive<SignalNoted>(noted => _drain.OnNoted(noted.Id));
         Receive<StopDrain.NoSignal>(none => _drain.Undrain(none.Id));
+        Receive<StopDrain.StopsWanted>(wanted => Await(
+            engine.ReadActivityAsync(CancellationToken.None),
+            activity => new StopsCounted(wanted.Id, activity?.Stops ?? 0),
+            _ => new StopsCounted(wanted.Id, 0)));
+        Receive<StopsCounted>(counted => _drain.OnStops(counted.Id, counted.Stops));
         Receive<EngineListed>(OnListed);
         Receive<EngineAway>(_ => _drain.ForgetAll());
         Receive<MeshView>(See);
@@ -118,12 +124,17 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
             case EngineEventKind.ContainerStarted or EngineEventKind.ContainerDied:
                 _drain.Forget(id);
                 break;
-            case EngineEventKind.ContainerSignalled when StopDrain.IsEnd(happened.Signal) && _stacks.Remove(id):
-                // If it survives the signal, the next listing brings it back.
-                PublishSharers();
-                break;
             case EngineEventKind.ContainerSignalled:
-                _drain.OnSignal(id, happened.Signal, _inspected.Running.GetValueOrDefault(id)?.StopSignal);
+                if (_drain.OnSignal(id, happened.Signal, _inspected.Running.GetValueOrDefault(id)?.StopSignal))
+                {
+                    Self.Tell(new StopDrain.StopsWanted(id));
+                }
+                else if (StopDrain.IsEnd(happened.Signal) && _stacks.Remove(id))
+                {
+                    // If it survives the signal, the next listing brings it back.
+                    PublishSharers();
+                }
+
                 break;
         }
     }
@@ -328,4 +339,6 @@ internal sealed class DescribeActor : MatchingActor, IWithTimers
     }
 
     private sealed record SignalNoted(string Id);
+
+    private sealed record StopsCounted(string Id, int Stops);
 }

@@ -16,6 +16,8 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     /// <summary>How long to wait for a signal's event after Docker's state write; it usually takes about 100 ms.</summary>
     private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan s_recheckDelay = TimeSpan.FromSeconds(1);
+
     /// <summary>A container that still runs after this long has survived the signal.</summary>
     private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
 
@@ -24,6 +26,12 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
 
     /// <summary>Containers that survived a signal. Docker's state writes for them are ignored until they restart.</summary>
     private readonly SortedSet<string> _survivors = new(StringComparer.Ordinal);
+
+    /// <summary>The containers that have had a signal to stop, whether they are drained or not.</summary>
+    private readonly SortedSet<string> _signalled = new(StringComparer.Ordinal);
+
+    /// <summary>Those whose signal is one to stop only if a <c>docker stop</c> waits for them.</summary>
+    private readonly SortedSet<string> _uncertain = new(StringComparer.Ordinal);
 
     /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
     public static bool IsEnd(int signal) => signal is Terminate or Kill;
@@ -44,22 +52,41 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         }
     }
 
-    /// <summary>Signals other than SIGTERM and SIGKILL do not always stop a container: they may reload its configuration.</summary>
+    /// <summary>Another signal than a stop signal may be a reload, or come from <c>docker stop --signal</c>.</summary>
     /// <param name="stopSignal">The container's own; null if it has not been inspected.</param>
-    public void OnSignal(string id, int signal, int? stopSignal)
+    /// <returns>Whether that must be decided by <see cref="OnStops"/>.</returns>
+    public bool OnSignal(string id, int signal, int? stopSignal)
     {
-        if (!EndpointsToDrain(id).Any())
+        if (IsStop(signal, stopSignal))
+        {
+            timers.Cancel(id);
+            _uncertain.Remove(id);
+            Drain(id);
+            _signalled.Add(id);
+            return false;
+        }
+
+        return !_signalled.Contains(id) && _uncertain.Add(id);
+    }
+
+    /// <param name="stops">How many stops the engine has under way. It does not say of which containers.</param>
+    public void OnStops(string id, int stops)
+    {
+        if (!_uncertain.Contains(id))
         {
             return;
         }
 
-        timers.Cancel(id);
-        if (IsStop(signal, stopSignal))
+        if (stops > _signalled.Count(other => other != id))
         {
+            // Another container's stop may have been taken for this one's, until that ends.
+            _signalled.Add(id);
             Drain(id);
+            timers.StartSingleTimer(id, new StopsWanted(id), s_recheckDelay);
         }
         else
         {
+            timers.Cancel(id);
             Undrain(id);
         }
     }
@@ -67,7 +94,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     /// <summary>Marks the container's endpoints as stopping, from the view: there is no time to inspect it.</summary>
     private void Drain(string id)
     {
-        if (!_stopping.TryAdd(id, clock.MonotonicClock))
+        if (!EndpointsToDrain(id).Any() || !_stopping.TryAdd(id, clock.MonotonicClock))
         {
             return;
         }
@@ -90,6 +117,8 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     public void Undrain(string id)
     {
         _survivors.Add(id);
+        _signalled.Remove(id);
+        _uncertain.Remove(id);
         if (_stopping.Remove(id))
         {
             describeAgain(id);
@@ -109,11 +138,13 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
         timers.Cancel(id);
         _stopping.Remove(id);
         _survivors.Remove(id);
+        _signalled.Remove(id);
+        _uncertain.Remove(id);
     }
 
     public void ForgetAll()
     {
-        foreach (string id in _stopping.Keys.Concat(_survivors).ToArray())
+        foreach (string id in _stopping.Keys.Concat(_survivors).Concat(_signalled).Concat(_uncertain).ToArray())
         {
             Forget(id);
         }
@@ -131,4 +162,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
 
     /// <summary>No signal has followed Docker's state write.</summary>
     public sealed record NoSignal(string Id);
+
+    /// <summary>The owning actor must ask the engine, and call <see cref="OnStops"/>.</summary>
+    public sealed record StopsWanted(string Id);
 }
