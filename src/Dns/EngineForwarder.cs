@@ -1,3 +1,4 @@
+using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Namespaces;
 
 namespace MeshNet.Dns;
@@ -104,9 +105,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
         }
     }
 
-    private int? FindPort(ProtocolType protocol)
-    {
-        string file = protocol == ProtocolType.Udp ? "/proc/thread-self/net/udp" : "/proc/thread-self/net/tcp";
-        return SocketTable.FindPort(sandbox.Run(() => File.ReadAllText(file)), Address, protocol);
-    }
+    private int? FindPort(ProtocolType protocol) =>
+        ListeningSockets.Of(sandbox, protocol == ProtocolType.Udp ? "udp" : "tcp")
+            .FirstOrDefault(server => server.Address.Equals(Address))?.Port;
 }
