@@ -118,7 +118,7 @@ internal sealed class EgressRecorder(IEgressKernel kernel, ITimeProvider time)
             container.AsOwner, ConnectionDirection.Inbound, count.Outcome, client, count.What, count.Packets,
             time.Now - count.Age)
         {
-            Network = container.Networks.FirstOrDefault()?.Name ?? "",
+            Network = container.Networks is [var first, ..] ? first.Name : "",
         };
 
     private ConnectionRecord RecordOf(EgressCount count, MeshView view, EgressSite site, Lazy<HostPaths> paths)

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using MeshNet.Actors;
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Gossip;
 using MeshNet.Actors.Health;
 using MeshNet.Actors.Membership;

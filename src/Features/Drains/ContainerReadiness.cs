@@ -1,4 +1,3 @@
-using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Contracts;
 using MeshNet.Docker.Engine;
