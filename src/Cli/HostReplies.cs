@@ -96,11 +96,14 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
     public string Silence => this switch
     {
         { IsBeingRemoved: true } => HostReplies.DescribeRemoval(Host),
+        { IsShutDown: true } => $"{Host} was shut down, and is not back yet",
         { ErrorNamesHost: true } => Line.Error ?? Host,
         _ => $"{Host}: {Line.Error}",
     };
 
     private bool IsBeingRemoved { get; init; }
+
+    private bool IsShutDown { get; init; }
 
     /// <summary>True for errors that this host wrote about the other; the other host's own say "this host".</summary>
     private bool ErrorNamesHost { get; init; }
@@ -128,6 +131,7 @@ public sealed record HostReply<T>(HostLine Line, T? Answer)
         return new(line with { Answer = null, Error = isOther && isUnknown ? other : reason }, null)
         {
             ErrorNamesHost = (isOther && isUnknown) || line.Error is not null,
+            IsShutDown = node is { Status: "suspect" or "dead", Drain: DrainStatus.ForShutdown },
             IsBeingRemoved = node is { Self: false } and ({ BeingRemoved: true } or { Status: "removed" }),
         };
     }

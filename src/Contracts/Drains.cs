@@ -54,4 +54,7 @@ public sealed record ReadinessRow(string Id, string Name, string State, string R
 
     /// <summary>It has an address on a mesh network.</summary>
     public bool IsOnMesh { get; init; }
+
+    /// <summary>If it runs and names no port: the TCP ports at which it listens. Otherwise null.</summary>
+    public ImmutableArray<int>? UnnamedPorts { get; init; }
 }

@@ -9,6 +9,9 @@ namespace MeshNet.Cli.Drains;
 /// <param name="progress">Gets a line whenever a container's state changes.</param>
 public sealed class ReadinessClient(DaemonClient daemon, TextWriter progress)
 {
+    /// <summary>A container that names no port is ready only at one of these, unless there are none.</summary>
+    public ImmutableArray<int> FormerPorts { get; set; } = [];
+
     /// <exception cref="CliException">There is no such container.</exception>
     public Task<ReadinessRow> ReadAsync(string container, CancellationToken cancellation) =>
         container.Trim('.').Length > 0
@@ -57,10 +60,19 @@ public sealed class ReadinessClient(DaemonClient daemon, TextWriter progress)
             {
                 { State: ReadinessRow.Stopped } => throw new CliException($"{row.Name} {row.Reason}"),
                 _ when row.Restarts > former.Restarts => throw new CliException($"{row.Name} has exited"),
+                { State: ReadinessRow.Ready, UnnamedPorts: { } open } when !FormerPorts.IsEmpty => Compare(row, open),
                 _ => row,
             });
         }
 
         return [.. rows];
+    }
+
+    private ReadinessRow Compare(ReadinessRow row, ImmutableArray<int> open)
+    {
+        string ports = Printable.List([.. FormerPorts.Order().Select(port => $"{port}/tcp")]);
+        return open.Intersect(FormerPorts).Any()
+            ? row with { Reason = "names no port, and listens where the old containers do" }
+            : row with { State = ReadinessRow.Waiting, Reason = $"does not listen on the former port {ports}" };
     }
 }

@@ -1,6 +1,7 @@
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Contracts;
 using MeshNet.Docker.Engine;
+using MeshNet.Linux.Ingress;
 using MeshNet.Protocol.Endpoints;
 using MeshNet.Protocol.Services;
 
@@ -42,14 +43,29 @@ internal static class ContainerReadiness
             (true, true) => "listens and is healthy",
             (true, false) => "listens, and has no HEALTHCHECK",
             (false, true) => "is healthy, and names no port",
-            _ => "runs, and has neither a port nor a HEALTHCHECK to check",
+            _ => "runs, and names neither a port nor a HEALTHCHECK",
         };
         string state = missing is null ? ReadinessRow.Ready : ReadinessRow.Waiting;
         string data = AreReplicas(container, view) ? "" : FindData(container, processes)?.Destination ?? "";
         return new(container.Id, container.Name, state, missing ?? passed, container.RestartCount, data)
         {
             IsOnMesh = endpoints.Length > 0,
+            UnnamedPorts = ports.Length == 0 ? ListPorts(container) : null,
         };
+    }
+
+    private static ImmutableArray<int> ListPorts(EngineContainerDetails container)
+    {
+        try
+        {
+            IEnumerable<IPEndPoint> servers = ListeningSockets.Of(container.ProcessId, "tcp");
+            return [.. servers.Where(one => !IPAddress.IsLoopback(one.Address)).Select(one => one.Port).Distinct()];
+        }
+        catch (IOException)
+        {
+            // Its process has just ended, which the next look reports.
+            return [];
+        }
     }
 
     /// <summary>Two containers on one host share a network file system's files just as they share a disk's.</summary>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using MeshNet.Actors.Docker;
 using MeshNet.Cli.Drains;
 using MeshNet.Contracts;
@@ -80,7 +81,8 @@ internal sealed class ServiceUpdate(UpdateRequest request, DaemonClient daemon, 
         }
         catch (Win32Exception missing)
         {
-            throw new CliException($"cannot run '{words[0]}': {missing.Message}");
+            string reason = Marshal.GetPInvokeErrorMessage(missing.NativeErrorCode);
+            throw new CliException($"cannot run '{words[0]}': {reason}");
         }
     }
 
@@ -128,6 +130,7 @@ internal sealed class ServiceUpdate(UpdateRequest request, DaemonClient daemon, 
     private async Task CheckAsync(CancellationToken cancellation)
     {
         ReadinessRow[] rows = await ReadAsync(_old, cancellation);
+        _readiness.FormerPorts = [.. rows.SelectMany(row => row.UnnamedPorts ?? []).Distinct()];
         if (!rows.Any(row => row.IsOnMesh))
         {
             throw new CliException(
@@ -154,7 +157,7 @@ internal sealed class ServiceUpdate(UpdateRequest request, DaemonClient daemon, 
     private async Task HandOverAsync(CancellationToken cancellation)
     {
         output.WriteLine($"starting new containers of {_title} beside {NamesOf(_old)}");
-        await RunComposeAsync(request.Compose.Scale(request.Name, 2 * _old.Length), captures: false);
+        await StartNewAsync();
         EngineContainer[] started = await ListNewAsync();
         if (started.Length != _old.Length)
         {
@@ -179,6 +182,20 @@ internal sealed class ServiceUpdate(UpdateRequest request, DaemonClient daemon, 
         {
             string limit = Durations.Format(request.DrainTimeout);
             output.WriteLine($"no longer waiting for {outcome.Remaining} after {limit}");
+        }
+    }
+
+    private async Task StartNewAsync()
+    {
+        try
+        {
+            await RunComposeAsync(request.Compose.Scale(request.Name, 2 * _old.Length), captures: false);
+        }
+        catch (CliException failure)
+        {
+            throw new CliException(
+                $"{failure.Message}. If the service has 'container_name' or 'ports', which two containers cannot "
+                + "share, remove the name and publish the port with the label meshnet.ingress");
         }
     }
 

@@ -39,8 +39,8 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
     {
         ContainerState.Crashed or ContainerState.Unhealthy =>
             $"on {HostName}, run '{ShellCommand.Of($"docker logs {Name}")}'",
-        ContainerState.ShutDown or ContainerState.HostDead =>
-            $"bring {HostName} back, or start the service on another host",
+        ContainerState.ShutDown => $"wait until {HostName} is back",
+        ContainerState.HostDead => $"bring {HostName} back, or start the service on another host",
         ContainerState.Exited => $"on {HostName}, run 'systemctl status docker'",
         ContainerState.Paused => $"on {HostName}, run '{ShellCommand.Of($"docker unpause {Name}")}'",
         _ => "",

@@ -95,6 +95,29 @@ public sealed class UpdateTests(DockerLab lab) : LabTest(lab)
         _ = (await Node1.MeshNet("service", "forget", "shop/web")).Output;
     }
 
+    [LongFact]
+    public async Task A_service_that_names_no_port_must_listen_where_it_did()
+    {
+        const string Script = """
+            echo '{services: {app: {image: lab, init: true, command: "httpd -f -p $PORT", networks: [demo]}},
+              networks: {demo: {external: true}}}' >/tmp/shop.yml
+            """;
+        await CreateNetworkEverywhere("demo");
+        _ = (await Node1.Exec("sh", "-c", Script)).Output;
+        _ = (await Node1.Exec(["env", "PORT=80", .. Compose, "up", "-d"])).Output;
+        await Eventually.Prints(
+            "it listens", () => Node1.Exec([.. Compose, "exec", "-T", "app", "netstat", "-ltn"]), IsAt80);
+
+        (await UpdateTo(81)).Complains("was not updated", "does not listen on the former port 80/tcp");
+        Assert.Contains("updated shop/app", (await UpdateTo(80)).Output, StringComparison.Ordinal);
+
+        static bool IsAt80(string sockets) => sockets.Contains(":80 ", StringComparison.Ordinal);
+
+        Task<CommandResult> UpdateTo(int port) => Node1.Exec(
+            TimeSpan.FromMinutes(3),
+            ["env", $"PORT={port}", "meshnet", "service", "update", "app", "--timeout", "5s", "--", .. Compose]);
+    }
+
     [TraefikFact(isLong: true)]
     public async Task An_update_loses_no_request_through_Traefik()
     {
