@@ -8,7 +8,8 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     public const string Podman = "Podman";
 
     /// <summary>The program of each configured OCI runtime, by the runtime's name.</summary>
-    public ImmutableSortedDictionary<string, string> Runtimes { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Runtimes { get; init; } =
+        ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The IPv4 entries of <c>default-address-pools</c>; empty if the operator has set none.</summary>
     public ImmutableArray<AddressPool> AddressPools { get; init; } = [];
@@ -36,15 +37,22 @@ public sealed record EngineDescription(string Version, string RootDirectory)
     public bool HasFaultsOf29 => MajorVersion >= 29;
 
     /// <summary>Formats a version for use in a message.</summary>
-    public static string Describe(string version) => version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
-
-    /// <summary>The host path of /etc/resolv.conf for a container without a network; null if it has none. The engine reports it only while the container runs.</summary>
-    public string? ResolverFile(string containerId) => IsPodman ? null : $"{RootDirectory}/containers/{containerId}/resolv.conf";
+    public static string Describe(string version) =>
+        version.StartsWith(Podman, StringComparison.Ordinal) ? version : $"version {version}";
 
     /// <summary>
-    /// Whether the engine created this file for this container: Docker and Podman keep it in a directory named after the id. If the container mounts its
-    /// /etc/resolv.conf, they report the mount's source instead, which may be the host's own file.
+    /// The host path of /etc/resolv.conf for a container without a network; null if it has none. The engine reports it
+    /// only while the container runs.
+    /// </summary>
+    public string? ResolverFile(string containerId) =>
+        IsPodman ? null : $"{RootDirectory}/containers/{containerId}/resolv.conf";
+
+    /// <summary>
+    /// Whether the engine created this file for this container: Docker and Podman keep it in a directory named after
+    /// the id. If the container mounts its /etc/resolv.conf, they report the mount's source instead, which may be the
+    /// host's own file.
     /// </summary>
     public static bool IsOwnResolverFile(string path, string containerId) =>
-        path.EndsWith($"/{containerId}/resolv.conf", StringComparison.Ordinal) || path.EndsWith($"/{containerId}/userdata/resolv.conf", StringComparison.Ordinal);
+        path.EndsWith($"/{containerId}/resolv.conf", StringComparison.Ordinal)
+        || path.EndsWith($"/{containerId}/userdata/resolv.conf", StringComparison.Ordinal);
 }

@@ -6,8 +6,11 @@ namespace MeshNet.Protocol.Containers;
 /// <param name="ByEndpoint">By their endpoints on mesh networks.</param>
 public sealed record EngineDns(ImmutableSortedDictionary<EndpointId, ContainerDns> ByEndpoint, LocalNames LocalNames)
 {
-    public static readonly EngineDns None = new(ImmutableSortedDictionary<EndpointId, ContainerDns>.Empty, LocalNames.Empty);
+    public static readonly EngineDns None =
+        new(ImmutableSortedDictionary<EndpointId, ContainerDns>.Empty, LocalNames.Empty);
 
-    /// <summary>The engine is unreachable: these containers may have stopped, and no report on others is to be expected.</summary>
+    /// <summary>
+    /// The engine is unreachable: these containers may have stopped, and no report on others is to be expected.
+    /// </summary>
     public bool IsStale { get; init; }
 }
