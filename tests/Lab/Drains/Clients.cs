@@ -4,12 +4,12 @@ namespace MeshNet.Lab.Tests;
 internal sealed class Clients(LabHost host, params string[] further)
 {
     private const string Loop = """
-        rm -f /tmp/end
         for round in $(seq 3000); do
-          [ ! -e /tmp/end ] || break
+          [ ! -e /tmp/end ] || last=yes
           for server in "$@"; do curl -fsS --noproxy '*' -m 20 "http://$server/v" 2>&1; done
+          [ -z "$last" ] || break
           sleep 0.1
-        done
+        done >>/tmp/answers
         """;
 
     private Task<CommandResult>? _load;
@@ -31,13 +31,26 @@ internal sealed class Clients(LabHost host, params string[] further)
         }
     }
 
-    public void Start() =>
+    /// <summary>Starts the load, and waits until it has got each of these pages.</summary>
+    public async Task Start(params string[] pages)
+    {
+        _ = (await host.In("client", "sh", "-c", "rm -f /tmp/end; : >/tmp/answers")).Output;
         _load = host.Docker(TimeSpan.FromMinutes(6), ["exec", "client", "sh", "-c", Loop, "load", .. Ways]);
+        await Eventually.Becomes(
+            $"the load gets {string.Join(" and ", pages)}",
+            ReadAnswers,
+            answers => answers.Ok && answers.Lines.ToHashSet().IsSupersetOf(pages),
+            TimeSpan.FromSeconds(40));
+    }
 
+    /// <summary>Ends the load, after a whole round by every way that began later than this call.</summary>
     /// <returns>The different pages and errors, in the order of their first appearance.</returns>
     public async Task<string[]> Stop()
     {
         _ = (await host.In("client", "touch", "/tmp/end")).Output;
-        return [.. (await _load!).Lines.Distinct()];
+        _ = (await _load!).Output;
+        return [.. (await ReadAnswers()).Lines.Distinct()];
     }
+
+    private Task<CommandResult> ReadAnswers() => host.In("client", "cat", "/tmp/answers");
 }

@@ -10,7 +10,7 @@ public sealed class DrainTests(DockerLab lab) : LabTest(lab)
     {
         await Prepare();
         await Node1.RunIdle("single", "--network", "demo");
-        Clients.Start();
+        await Clients.Start("web1", "web2");
 
         string drained = (await Node3.MeshNet("node", "drain", Node1.Name)).Output;
 
@@ -58,7 +58,7 @@ public sealed class DrainTests(DockerLab lab) : LabTest(lab)
         await Clients.Get("web1");
         (await Node1.MeshNet("service", "drain", "web1")).Complains("start another container before you stop web1");
         Assert.Equal("resumed web1", (await Node1.MeshNet("service", "resume", "web1")).Output);
-        Clients.Start();
+        await Clients.Start("web1");
 
         await Run(Node2, "web2", "sleep 2");
         string waited = (await Node2.MeshNet("service", "wait", "web2")).Output;

@@ -31,7 +31,7 @@ public sealed class UpdateTests(DockerLab lab) : LabTest(lab)
     public async Task An_update_loses_no_request_and_one_that_fails_leaves_the_old_container()
     {
         Clients clients = await Prepare(new(Node3));
-        clients.Start();
+        await clients.Start("old");
 
         await Write("echo no database; exit 3");
         CommandResult exited = await Update();
@@ -53,7 +53,7 @@ public sealed class UpdateTests(DockerLab lab) : LabTest(lab)
     {
         Clients clients = await Prepare(new(Node3));
         string[] old = await Containers();
-        clients.Start();
+        await clients.Start("old");
 
         await Write(Serve("sick"), "healthcheck: {test: 'false', interval: 1s, retries: 1}");
         (await Update("--timeout", "6s")).Complains("is unhealthy after 6 s");
@@ -61,7 +61,7 @@ public sealed class UpdateTests(DockerLab lab) : LabTest(lab)
         Assert.Equal(["old"], await clients.Stop());
 
         // The signal comes after the new container has got requests. Without job control, a shell's job ignores it.
-        clients.Start();
+        await clients.Start("old");
         await Write(Serve("new"));
         const string Interrupt = """
             set -m; meshnet service update web -- "$@" >/tmp/update.log & set +m
@@ -126,7 +126,7 @@ public sealed class UpdateTests(DockerLab lab) : LabTest(lab)
             "-v", $"{TraefikFactAttribute.Program}:/traefik:ro", "lab", "/traefik", "--entrypoints.web.address=:80",
             "--providers.docker.endpoint=unix:///mesh/docker.sock", "--providers.docker.exposedbydefault=false",
             "--global.checknewversion=false"));
-        clients.Start();
+        await clients.Start("old");
 
         await Write(Serve("new"));
         _ = (await Update()).Output;
