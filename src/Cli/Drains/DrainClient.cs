@@ -38,7 +38,8 @@ public sealed class DrainClient(DaemonClient daemon, string? host, TextWriter pr
         {
             await (check?.Invoke() ?? Task.CompletedTask);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
-            DrainStatus status = await ReadAsync(containers, cancellation);
+            DrainStatus status = await LateAnswers.RetryAsync(
+                () => ReadAsync(containers, cancellation), timeout - elapsed, cancellation);
             string[] awaited = Awaited(status, elapsed);
             if (awaited.Length == 0 || elapsed >= timeout)
             {

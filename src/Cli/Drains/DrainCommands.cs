@@ -87,7 +87,7 @@ public static class DrainCommands
         {
             TimeSpan limit = DurationOption.Parse(timeout.Name, parsed.GetValue(timeout)!);
             using DaemonClient daemon = context.Connect(parsed);
-            ReadinessClient readiness = new(daemon, parsed.InvocationConfiguration.Output);
+            ReadinessClient readiness = new(daemon, parsed.InvocationConfiguration.Output, limit);
             ReadinessRow[] rows = await FindAsync(readiness, parsed.GetValue(names)!, cancellation);
             await readiness.WaitAsync(rows, limit, cancellation);
         }));
@@ -107,7 +107,8 @@ public static class DrainCommands
             TimeSpan limit = DurationOption.Parse(timeout.Name, parsed.GetValue(timeout)!);
             using DaemonClient daemon = context.Connect(parsed);
             TextWriter progress = context.Progress(parsed);
-            ReadinessRow[] rows = await FindAsync(new(daemon, progress), parsed.GetValue(names)!, cancellation);
+            ReadinessClient readiness = new(daemon, progress, limit);
+            ReadinessRow[] rows = await FindAsync(readiness, parsed.GetValue(names)!, cancellation);
             DrainClient drain = new(daemon, host: null, progress);
             Answer answer = await drain.DrainAsync(new() { Containers = [.. parsed.GetValue(names)!] }, cancellation);
             progress.WriteLine(answer.Message);

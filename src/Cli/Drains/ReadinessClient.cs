@@ -7,17 +7,24 @@ namespace MeshNet.Cli.Drains;
 
 /// <summary>Waits until containers of this host can take requests.</summary>
 /// <param name="progress">Gets a line whenever a container's state changes.</param>
-public sealed class ReadinessClient(DaemonClient daemon, TextWriter progress)
+/// <param name="dockerTimeout">How long Docker may take to answer about a container.</param>
+public sealed class ReadinessClient(DaemonClient daemon, TextWriter progress, TimeSpan dockerTimeout)
 {
     /// <summary>A container that names no port is ready only at one of these, unless there are none.</summary>
     public ImmutableArray<int> FormerPorts { get; set; } = [];
 
-    /// <exception cref="CliException">There is no such container.</exception>
-    public Task<ReadinessRow> ReadAsync(string container, CancellationToken cancellation) =>
-        container.Trim('.').Length > 0
-            ? daemon.GetAsync(
-                $"/meshnet/readiness/{Uri.EscapeDataString(container)}", ModelJson.Default.ReadinessRow, cancellation)
-            : throw new CliException($"'{container}' is not a container's name: see 'docker ps'");
+    /// <exception cref="CliException">There is no such container, or Docker does not answer in time.</exception>
+    public Task<ReadinessRow> ReadAsync(string container, CancellationToken cancellation)
+    {
+        if (container.Trim('.').Length == 0)
+        {
+            throw new CliException($"'{container}' is not a container's name: see 'docker ps'");
+        }
+
+        string path = $"/meshnet/readiness/{Uri.EscapeDataString(container)}";
+        return LateAnswers.RetryAsync(
+            () => daemon.GetAsync(path, ModelJson.Default.ReadinessRow, cancellation), dockerTimeout, cancellation);
+    }
 
     /// <param name="containers">As they were last seen. A later restart counts as an exit.</param>
     /// <exception cref="CliException">One has exited, or is not ready in time.</exception>

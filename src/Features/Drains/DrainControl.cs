@@ -36,13 +36,14 @@ internal sealed class DrainControl(IMeshAccess mesh) : IDrainControl
     {
         MeshView view = await ViewAsync(cancellation);
         HostDrain drain = view.DrainOf(view.Self);
-        List<DrainedContainerRow> rows = [];
-        foreach (DrainedContainer one in DrainedContainer.All(view))
-        {
-            int? connections = one.NeededFor.IsEmpty ? await CountClientsAsync(one.Id, cancellation) : null;
-            rows.Add(new(one.Id, one.Name, one.NeededFor, connections));
-        }
-
+        ImmutableArray<DrainedContainer> drained = DrainedContainer.All(view);
+        Dictionary<string, int?> connections =
+            await CountClientsAsync(drained.Where(one => one.NeededFor.IsEmpty).Select(one => one.Id), cancellation);
+        ImmutableArray<DrainedContainerRow> rows =
+        [
+            .. from one in drained
+               select new DrainedContainerRow(one.Id, one.Name, one.NeededFor, connections.GetValueOrDefault(one.Id)),
+        ];
         IngressServices ingress = new();
         ingress.Follow(view);
         bool servesIngress = drain.IsWhole && !ingress.All.IsEmpty;
@@ -50,7 +51,7 @@ internal sealed class DrainControl(IMeshAccess mesh) : IDrainControl
         return new(
             ServiceReasons.NameOf(view, view.Self),
             DrainStatus.WordOf(drain),
-            [.. rows],
+            rows,
             servesIngress ? CountForwarded(ingress.All) : 0,
             hasClients ? mesh.Settings.Dns.TimeToLive.TotalSeconds : 0,
             [.. view.Nodes.Values.Where(IsOlder).Select(host => host.Name).Order(StringComparer.Ordinal)]);
@@ -96,6 +97,10 @@ internal sealed class DrainControl(IMeshAccess mesh) : IDrainControl
                 ?? throw ControlException.NotFound($"this host has no container '{Shown(container)}': see 'docker ps'");
             return ContainerReadiness.Of(details, await ViewAsync(cancellation), _processes);
         }
+        catch (EngineException late) when (late.Fault == EngineFault.TimedOut)
+        {
+            throw ControlException.Late(late.Message);
+        }
         catch (EngineException failure)
         {
             throw ControlException.Unavailable(failure.Message, failure);
@@ -128,18 +133,31 @@ internal sealed class DrainControl(IMeshAccess mesh) : IDrainControl
             + "this command on the container's host");
     }
 
-    /// <returns>Null if Docker does not answer, as during a stop, or the process has just ended.</returns>
-    private async Task<int?> CountClientsAsync(string id, CancellationToken cancellation)
+    /// <returns>By id. It lacks the containers from the first about which Docker does not answer.</returns>
+    private async Task<Dictionary<string, int?>> CountClientsAsync(
+        IEnumerable<string> ids, CancellationToken cancellation)
     {
-        try
+        Dictionary<string, int?> counts = [];
+        foreach (string id in ids)
         {
-            EngineContainerDetails? details = await mesh.InspectContainerAsync(id, cancellation);
-            return details is { Running: true } ? ListeningSockets.CountClients(details.ProcessId) : 0;
+            try
+            {
+                EngineContainerDetails? details = await mesh.InspectContainerAsync(id, cancellation);
+                counts[id] = details is { Running: true } ? ListeningSockets.CountClients(details.ProcessId) : 0;
+            }
+            catch (IOException)
+            {
+                // Its process has just ended, which the next look reports.
+                counts[id] = null;
+            }
+            catch (EngineException)
+            {
+                // The caller must ask again anyway, and a timeout for each container would outlast its request.
+                break;
+            }
         }
-        catch (Exception unknown) when (unknown is EngineException or IOException)
-        {
-            return null;
-        }
+
+        return counts;
     }
 
     /// <summary>A connection that ends at a container of this host is counted there.</summary>

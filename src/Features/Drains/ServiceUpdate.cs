@@ -17,7 +17,12 @@ namespace MeshNet.Features.Drains;
 internal sealed record UpdateRequest(
     string Service, ComposeCommand Compose, TimeSpan ReadyTimeout, TimeSpan DrainTimeout, string LockDirectory)
 {
+    private static readonly TimeSpan s_dockerTimeoutMin = TimeSpan.FromMinutes(1);
+
     public string Name => Service.Split('/')[^1];
+
+    /// <summary>How long each of Docker's answers may take. A short timeout must not make the undoing fail.</summary>
+    public TimeSpan DockerTimeout => ReadyTimeout > s_dockerTimeoutMin ? ReadyTimeout : s_dockerTimeoutMin;
 }
 
 /// <summary>
@@ -29,7 +34,7 @@ internal sealed class ServiceUpdate(UpdateRequest request, DaemonClient daemon, 
     private const int LogLinesMax = 10;
 
     private readonly DrainClient _drain = new(daemon, host: null, output);
-    private readonly ReadinessClient _readiness = new(daemon, output);
+    private readonly ReadinessClient _readiness = new(daemon, output, request.DockerTimeout);
     private string _title = "";
     private EngineContainer[] _old = [];
 

@@ -16,7 +16,7 @@ public static class UpdateCommand
     public const string Name = "update";
 
     /// <summary>A stop takes as long as the service's <c>stop_grace_period</c> allows.</summary>
-    private static readonly EngineLimits s_limits = new() { Change = TimeSpan.FromHours(1) };
+    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromHours(1);
 
     public static Command Create(CliContext context)
     {
@@ -46,7 +46,9 @@ public static class UpdateCommand
                 DurationOption.Parse(drain.Name, parsed.GetValue(drain)!),
                 Path.GetDirectoryName(Path.GetFullPath(parsed.GetValue(context.Socket)!))!);
             using DaemonClient daemon = context.Connect(parsed);
-            using DockerClient docker = EngineClient.Open(await FindDockerAsync(daemon, interrupt), s_limits);
+            TimeSpan reading = request.DockerTimeout < s_stopTimeout ? request.DockerTimeout : s_stopTimeout;
+            EngineLimits limits = new() { Read = reading, Inspect = reading, Change = s_stopTimeout };
+            using DockerClient docker = EngineClient.Open(await FindDockerAsync(daemon, interrupt), limits);
             EngineAdapter engine = new(docker, TimeProvider.System);
 
             // A lost terminal undoes the update, as Ctrl-C does.

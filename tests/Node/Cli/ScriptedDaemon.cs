@@ -1,3 +1,4 @@
+using MeshNet.Contracts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -19,6 +20,14 @@ internal sealed class ScriptedDaemon : IAsyncDisposable
         {
             using StreamReader body = new(context.Request.Body);
             Asked.Add($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString} {await body.ReadToEndAsync()}".Trim());
+            if (TimesOut(context.Request))
+            {
+                context.Response.StatusCode = StatusCodes.Status504GatewayTimeout;
+                await context.Response.WriteAsJsonAsync(
+                    Failure.Of("Docker did not answer", RefusalCode.Timeout), ModelJson.Default.Failure);
+                return;
+            }
+
             if (!answers.TryGetValue(context.Request.Path, out string? answer))
             {
                 await Task.Delay(Timeout.InfiniteTimeSpan, context.RequestAborted);
@@ -30,6 +39,9 @@ internal sealed class ScriptedDaemon : IAsyncDisposable
     }
 
     public List<string> Asked { get; } = [];
+
+    /// <summary>Picks the requests whose answer is that the daemon has timed out.</summary>
+    public Func<HttpRequest, bool> TimesOut { get; init; } = _ => false;
 
     public Task StartAsync() => _application.StartAsync();
 
