@@ -102,7 +102,7 @@ public sealed class FreshnessTests(Browser browser) : IClassFixture<Browser>, IA
         await Expect(Verdict).ToHaveTextAsync("1 problem");
         await Expect(_page.Locator("#problem-list"))
             .ToContainTextAsync("billing in network demo has no healthy container: web-1 on docker-node1 is unhealthy");
-        await Expect(_page.Locator("#problem-list code")).ToHaveTextAsync("docker logs web-1");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("on docker-node1, run 'docker logs web-1'");
         await Expect(state).ToContainTextAsync("failed: web-1 on docker-node1 is unhealthy");
 
         _mesh.Change("web-1", one => one with { Labels = default });

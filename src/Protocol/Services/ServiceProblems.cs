@@ -57,11 +57,11 @@ public static class ServiceProblems
         Delay = TimeSpan.FromSeconds(10),
     };
 
-    public static readonly ProblemType<(string service, string networks, string cause, string container)> Failed = new(
+    public static readonly ProblemType<(string service, string networks, string cause, string advice)> Failed = new(
         "service-failed",
         Severity.Critical,
         "service {service} in network {networks} has no healthy container: {cause}",
-        Remedy.Inspect("docker logs {container}"))
+        Remedy.Steps("{advice}"))
     {
         Delay = s_restartTime,
         Help = "Its containers are unhealthy, are on an unreachable host, or have exited with an error. Correct what "
@@ -69,9 +69,6 @@ public static class ServiceProblems
             + "exit with code 0. A service that has lost only some containers gives a notice. A container of no "
             + "service is reported by its own host: as a warning if it is unhealthy, and as a notice if it has exited.",
     };
-
-    public static readonly ProblemType<(string service, string networks, string cause, string advice)> Lost =
-        new(Failed, Failed.Message, Remedy.Steps("{advice}")) { Delay = s_restartTime };
 
     public static readonly ProblemType<(string service, int ready, string cause, string advice)> Degraded = new(
         Failed, "service {service} has lost containers, and has {ready} ready: {cause}", Remedy.Steps("{advice}"))
@@ -111,14 +108,11 @@ public static class ServiceProblems
     public static Problem Of(ServiceHealth health)
     {
         (string name, string networks) = (health.Name, Printable.List(health.Networks));
-        ContainerHealth first = health.Failures.First();
         return health switch
         {
             { Service: null } => SingleFailed.Raise(health.Subject, (health.Cause, health.Advice)),
             { State: ServiceState.Degraded } => Degraded.Raise(name, (name, health.Ready, health.Cause, health.Advice)),
-            _ when first.State is ContainerState.HostDead or ContainerState.ShutDown =>
-                Lost.Raise(name, (name, networks, health.Cause, health.Advice)),
-            _ => Failed.Raise(name, (name, networks, health.Cause, first.Name)),
+            _ => Failed.Raise(name, (name, networks, health.Cause, health.Advice)),
         };
     }
 
