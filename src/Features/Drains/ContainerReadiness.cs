@@ -26,19 +26,21 @@ internal static class ContainerReadiness
             .. view.Networks.Values.SelectMany(network => network.Endpoints.Values)
                 .Where(one => one.Owner == view.Self && one.Record.ContainerId == container.Id),
         ];
-        bool? listens = ServerPorts.AreOpen(container, view, processes);
+        PortState sockets = ServerPorts.StateOf(container, view, processes);
         string ports = Printable.List([.. ServerPorts.Of(container).Select(port => $"{port}")]);
         string? missing = container switch
         {
             { Paused: true } => "is paused",
             _ when endpoints.Length == 0 => "is on no mesh network",
-            _ when ports.Length > 0 && listens != true => $"does not listen on {ports}",
+            _ when sockets == PortState.OtherFamily =>
+                $"listens on {ports} only in an IP version that its network lacks",
+            _ when ports.Length > 0 && sockets != PortState.Open => $"does not listen on {ports}",
             { Health: EndpointHealth.Unhealthy } => "is unhealthy",
             { Health: EndpointHealth.Starting } => "has not passed its HEALTHCHECK",
             _ when !endpoints.All(NamedEndpoints.IsReady) => "is not ready in the mesh",
             _ => null,
         };
-        string passed = (listens == true, container.Health == EndpointHealth.Healthy) switch
+        string passed = (sockets == PortState.Open, container.Health == EndpointHealth.Healthy) switch
         {
             (true, true) => "listens and is healthy",
             (true, false) => "listens, and has no HEALTHCHECK",

@@ -12,6 +12,7 @@ public enum ContainerState
     Exited,
     Paused,
     Stopping,
+    NotListening,
     Starting,
     Ready,
 }
@@ -31,6 +32,7 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
         ContainerState.ShutDown => $"{Name} is on {HostName}, which was shut down",
         ContainerState.HostDead => $"{Name} is on {HostName}, which is unreachable",
         ContainerState.Exited => $"{Name} on {HostName} has exited",
+        ContainerState.NotListening => $"{Name} on {HostName} does not listen on its port",
         _ => $"{Name} on {HostName} is {State.ToString().ToLowerInvariant()}",
     };
 
@@ -61,6 +63,7 @@ public sealed record ContainerHealth(string Name, NodeId Host, string HostName, 
         _ when endpoint.IsOnDeadHost => ContainerState.HostDead,
         EndpointHealth.Unhealthy => ContainerState.Unhealthy,
         EndpointHealth.Exited => ContainerState.Exited,
+        EndpointHealth.NotListening => ContainerState.NotListening,
         _ => NamedEndpoints.IsReady(endpoint) ? ContainerState.Ready : ContainerState.Starting,
     };
 }

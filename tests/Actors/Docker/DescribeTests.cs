@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Actors.Docker;
 using MeshNet.Actors.Docker.Describe;
 using MeshNet.Actors.GatewayBridge;
@@ -522,14 +523,29 @@ public sealed class DescribeTests : EngineTestKit
         Assert.Equal(EndpointHealth.None, Healths().Last());
     }
 
-    private void StartServer(bool hasReplica, EndpointHealth health)
+    [Theory]
+    [InlineData(true, EndpointHealth.None)]
+    [InlineData(false, EndpointHealth.None)]
+    [InlineData(false, EndpointHealth.Healthy)]
+    public void A_server_in_a_family_that_its_network_lacks_does_not_listen(bool hasReplica, EndpointHealth byDocker)
+    {
+        Engine.ListeningFamily = AddressFamily.InterNetworkV6;
+        StartServer(hasReplica, byDocker, port: 80);
+        Advance(TimeSpan.FromSeconds(ListenWatch.WatchSecondsMax + 10));
+        Assert.Equal(EndpointHealth.NotListening, Healths().Last());
+        Engine.ListeningFamily = AddressFamily.InterNetwork;
+        Advance(TimeSpan.FromSeconds(6));
+        Assert.Equal(byDocker, Healths().Last());
+    }
+
+    private void StartServer(bool hasReplica, EndpointHealth health, ushort port = 22)
     {
         if (hasReplica)
         {
             ShareName();
         }
 
-        Engine.Listening = [22];
+        Engine.Listening = [port];
         Inspectable();
         Engine.Details[Web] = Engine.Details[Web] with
         {

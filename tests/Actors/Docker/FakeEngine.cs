@@ -97,7 +97,11 @@ internal sealed class FakeEngine : IEngine, IContainerProcesses
     public int[]? Listening { get; set; }
 
     public PortRange[]? FindListening(int process, PortRange[] ports, AddressFamily[] families) =>
-        Listening is { } open ? [.. ports.Where(port => open.Contains(port.First))] : null;
+        Listening is { } open
+            ? [.. ports.Where(port => open.Contains(port.First) && families.Contains(ListeningFamily))]
+            : null;
+
+    public AddressFamily ListeningFamily { get; set; } = AddressFamily.InterNetwork;
 
     /// <summary>An event about something that happened a while ago, so no process changes.</summary>
     public void EmitLate(EngineEventKind kind, string networkId = "", string driver = "", string containerId = "", long time = 1)

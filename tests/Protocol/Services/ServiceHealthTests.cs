@@ -15,6 +15,7 @@ public sealed class ServiceHealthTests
     [InlineData(EndpointHealth.Unhealthy, ServiceState.Failed, "c1 on host1 is unhealthy", "docker logs c1")]
     [InlineData(EndpointHealth.Paused, ServiceState.Idle, "c1 on host1 is paused", "docker unpause c1")]
     [InlineData(EndpointHealth.Stopping, ServiceState.Idle, "c1 on host1 is stopping", "")]
+    [InlineData(EndpointHealth.NotListening, ServiceState.Idle, "c1 on host1 does not listen on its port", "")]
     [InlineData(EndpointHealth.Starting, ServiceState.Idle, "c1 on host1 is starting", "")]
     public void Only_a_failure_is_a_problem(EndpointHealth health, ServiceState state, string cause, string advice)
     {
@@ -90,7 +91,7 @@ public sealed class ServiceHealthTests
 
         Problem problem = Assert.Single(ProblemsOf(ViewOf([s_first], s_crash with { Id = id })));
 
-        Assert.Equal((Severity.Critical, "docker logs c1"), (problem.Type.Severity, problem.Remedy));
+        Assert.Equal((Severity.Critical, "on host1, run 'docker logs c1'"), (problem.Type.Severity, problem.Advice));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
         _options = options;
         _drain = new(_own, mesh.Mesh, Timers, Context.System.Scheduler, Describe);
         _listening = new(
-            one => ServerPorts.AreOpen(one, _view!, processes), Timers, Context.System.Scheduler, HasReplica);
+            one => ServerPorts.StateOf(one, _view!, processes), Timers, Context.System.Scheduler, HasReplica);
         Receive<InspectedContainers>(OnInspected);
         Receive<ListenWatch.Due>(due => OnDue(due.Id));
         Receive<EngineEvent>(OnEvent);

@@ -2,13 +2,13 @@ namespace MeshNet.Actors.Docker.Describe;
 
 /// <summary>
 /// Watches a container's sockets from its start until it listens, so that its replicas keep the requests meanwhile.
-/// The mesh hears of that only if it has replicas.
+/// The mesh hears of that only if it has replicas, or listens in the wrong address family, which no wait cures.
 /// </summary>
-/// <param name="listens">See <see cref="ServerPorts.AreOpen"/>.</param>
+/// <param name="listens">See <see cref="ServerPorts.StateOf"/>.</param>
 /// <param name="timers">Of the owning actor, which calls <see cref="HasChanged"/> at each <see cref="Due"/>.</param>
 /// <param name="hasReplica">Whether another container can take a container's requests.</param>
 internal sealed class ListenWatch(
-    Func<EngineContainerDetails, bool?> listens,
+    Func<EngineContainerDetails, PortState> listens,
     ITimerScheduler timers,
     ITimeProvider clock,
     Func<EngineContainerDetails, bool> hasReplica)
@@ -21,6 +21,9 @@ internal sealed class ListenWatch(
     private static readonly TimeSpan s_intervalMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_intervalMax = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A server in the wrong address family may be reloaded with the right one at any time.</summary>
+    private static readonly TimeSpan s_intervalLate = TimeSpan.FromSeconds(5);
+
     private readonly SortedDictionary<string, Watch> _watches = new(StringComparer.Ordinal);
 
     /// <summary>Docker's health, refined by the sockets. The first call for a process begins a watch.</summary>
@@ -32,8 +35,11 @@ internal sealed class ListenWatch(
             HasChanged(container);
         }
 
-        return (container.Health, _watches[container.Id].Seen) switch
+        Watch watch = _watches[container.Id];
+        return (container.Health, watch.Seen) switch
         {
+            // A HEALTHCHECK asks at localhost, which has both families.
+            (EndpointHealth.Healthy, _) when watch.IsInOtherFamily => EndpointHealth.NotListening,
             (EndpointHealth.None, EndpointHealth.NotListening) => EndpointHealth.NotListening,
             (EndpointHealth.Starting, EndpointHealth.Listening) => EndpointHealth.Listening,
             _ => container.Health,
@@ -49,22 +55,25 @@ internal sealed class ListenWatch(
         }
 
         TimeSpan age = clock.MonotonicClock - watch.Start;
-        bool mayListen = age.TotalSeconds < WatchSecondsMax && container.Health != EndpointHealth.Healthy;
-        bool? isOpen = mayListen ? listens(container) : null;
-        if (isOpen == false)
+        bool isNew = age.TotalSeconds < WatchSecondsMax;
+        bool isStarting = isNew && container.Health != EndpointHealth.Healthy;
+        PortState ports = listens(container);
+        if (ports == PortState.OtherFamily || (ports == PortState.Closed && isStarting))
         {
-            long interval = Math.Clamp(age.Ticks / 10, s_intervalMin.Ticks, s_intervalMax.Ticks);
-            timers.StartSingleTimer(new Due(container.Id), new Due(container.Id), TimeSpan.FromTicks(interval));
+            long early = Math.Clamp(age.Ticks / 10, s_intervalMin.Ticks, s_intervalMax.Ticks);
+            TimeSpan interval = isNew ? TimeSpan.FromTicks(early) : s_intervalLate;
+            timers.StartSingleTimer(new Due(container.Id), new Due(container.Id), interval);
         }
 
-        EndpointHealth seen = isOpen switch
+        EndpointHealth seen = ports switch
         {
-            true when hasReplica(container) => EndpointHealth.Listening,
-            false when hasReplica(container) => EndpointHealth.NotListening,
+            PortState.OtherFamily => EndpointHealth.NotListening,
+            PortState.Open when isStarting && hasReplica(container) => EndpointHealth.Listening,
+            PortState.Closed when isStarting && hasReplica(container) => EndpointHealth.NotListening,
             _ => EndpointHealth.None,
         };
-        _watches[container.Id] = watch with { Seen = seen };
-        return seen != watch.Seen;
+        _watches[container.Id] = watch with { Seen = seen, IsInOtherFamily = ports == PortState.OtherFamily };
+        return _watches[container.Id] != watch;
     }
 
     public void Forget(string id)
@@ -83,5 +92,6 @@ internal sealed class ListenWatch(
     public sealed record Due(string Id);
 
     /// <param name="Start">On the monotonic clock.</param>
-    private sealed record Watch(int Process, TimeSpan Start, EndpointHealth Seen = EndpointHealth.None);
+    private sealed record Watch(
+        int Process, TimeSpan Start, EndpointHealth Seen = EndpointHealth.None, bool IsInOtherFamily = false);
 }

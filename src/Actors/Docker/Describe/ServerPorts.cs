@@ -4,24 +4,49 @@ using MeshNet.Protocol.Ingress;
 
 namespace MeshNet.Actors.Docker.Describe;
 
+public enum PortState
+{
+    /// <summary>The container names no port, or its sockets cannot be read.</summary>
+    Unknown,
+    Closed,
+
+    /// <summary>Its server has started, but only in an address family that its mesh networks lack.</summary>
+    OtherFamily,
+    Open,
+}
+
 /// <summary>Finds out whether a container listens where the clients of its mesh networks call it.</summary>
 public static class ServerPorts
 {
+    private static readonly AddressFamily[] s_families = [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6];
+
     /// <summary>
     /// A user asks for each ingress port, so all of them must be open. An image often exposes ports that it does not
     /// use, and a server binds those of a range as needed, so of these one is enough.
     /// </summary>
-    /// <returns>Null if it names no port, or its sockets cannot be read.</returns>
-    public static bool? AreOpen(EngineContainerDetails container, MeshView view, IContainerProcesses processes)
+    public static PortState StateOf(EngineContainerDetails container, MeshView view, IContainerProcesses processes)
     {
         PortRange[] ports = Of(container);
         if (ports.Length == 0)
         {
-            return null;
+            return PortState.Unknown;
         }
 
-        PortRange[]? open = processes.FindListening(container.ProcessId, ports, FamiliesOf(container, view));
-        return open is null ? null : open.Length >= Math.Max(RequiredOf(container).Length, 1);
+        int needed = Math.Max(RequiredOf(container).Length, 1);
+        AddressFamily[] families = FamiliesOf(container, view);
+        if (processes.FindListening(container.ProcessId, ports, families) is not { } open)
+        {
+            return PortState.Unknown;
+        }
+
+        if (open.Length >= needed)
+        {
+            return PortState.Open;
+        }
+
+        AddressFamily[] lacking = [.. s_families.Except(families)];
+        PortRange[] elsewhere = processes.FindListening(container.ProcessId, [.. ports.Except(open)], lacking) ?? [];
+        return open.Length + elsewhere.Length >= needed ? PortState.OtherFamily : PortState.Closed;
     }
 
     /// <summary>The ports that count.</summary>
