@@ -106,13 +106,15 @@ public sealed class AllHosts
         }
     }
 
+    /// <param name="shutDown">The hosts whose silence is no fault, because they have announced their shutdown.</param>
     /// <exception cref="CliException">A host is unreachable or unhealthy, or refused; the message names it.</exception>
-    public static void Evaluate<T>(ImmutableArray<HostReply<T>> replies, Func<T, bool> isHealthy)
+    public static void Evaluate<T>(
+        ImmutableArray<HostReply<T>> replies, Func<T, bool> isHealthy, params string[] shutDown)
         where T : class
     {
         string[] faults =
         [
-            .. Named("no answer from", reply => reply is { Answer: null, Line.Status: null }),
+            .. Named("no answer from", reply => reply is { Answer: null, Line.Status: null } && LacksExcuse(reply)),
             .. Named("refused by", reply => reply is { Answer: null, Line.Status: not null }),
             .. Named("something is wrong on", reply => reply.Answer is { } answer && !isHealthy(answer)),
         ];
@@ -120,6 +122,8 @@ public sealed class AllHosts
         {
             throw new CliException(string.Join("; ", faults));
         }
+
+        bool LacksExcuse(HostReply<T> reply) => !shutDown.Contains(reply.Host);
 
         IEnumerable<string> Named(string what, Func<HostReply<T>, bool> matches)
         {

@@ -14,6 +14,7 @@ public sealed class RootHelp(HelpAction standard) : SynchronousCommandLineAction
     [
         ("Set up a mesh", ["init", "join", "token", "node ls", "node rm", "leave", "rejoin"]),
         ("Connect containers", ["network", "endpoint", "service", "ingress", "edge", "policy", "client", "bridge", "address-space", "import"]),
+        ("Maintain without losing requests", ["service update", "node drain", "node resume"]),
         ("Find out what is wrong", ["status", "doctor", "trace", "events", "top", "page", "webhook"]),
         ("Secure the mesh", ["encrypt", "key"]),
         ("Run this host's daemon", ["node", "config", "log-level", "confirm-machine", "reset"]),

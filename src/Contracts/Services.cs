@@ -37,6 +37,9 @@ public sealed record ServiceRow(
 
     /// <summary>What to do about that; empty if nothing.</summary>
     public string Advice { get; init; } = "";
+
+    /// <summary>Its running containers that are drained, by themselves or with their hosts.</summary>
+    public ImmutableArray<ServiceContainer> Drained { get; init => field = value.IsDefault ? [] : value; } = [];
 }
 
 /// <summary>A service, and who gets which container under its name.</summary>
@@ -45,7 +48,7 @@ public sealed record ServiceInspection(
     ServiceRow Service, ImmutableArray<ServiceContainer> Running, ImmutableArray<NameAnswerRow> Answers);
 
 /// <summary>A running container of a service.</summary>
-/// <param name="State">"ready", "host dead", or its health, such as "unhealthy".</param>
+/// <param name="State">"ready", "drained", "host dead", or its health, such as "unhealthy".</param>
 public sealed record ServiceContainer(string Name, string Host, string State);
 
 /// <summary>What some clients get when they ask for a service's name.</summary>

@@ -52,6 +52,7 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
                 () => first.Shell("meshnet status"),
                 text => text.Contains("problem:", StringComparison.Ordinal),
                 TimeSpan.FromSeconds(60));
+            string doctor = (await first.Shell("meshnet doctor")).Stdout;
             await second.Reboot();
             await Answers("first second");
             _ = (await first.Shell("docker exec near busybox touch /tmp/end")).Output;
@@ -61,6 +62,7 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
                 Assert.Single(status.Split('\n'), line => line.StartsWith("problem", StringComparison.Ordinal));
             Assert.Contains("service store in network demo has no healthy", problem, StringComparison.Ordinal);
             Assert.Contains("was shut down, which is no problem for 15 minutes", status, StringComparison.Ordinal);
+            Assert.Matches("ok +paths: not tested while shut down", doctor);
         }
         finally
         {

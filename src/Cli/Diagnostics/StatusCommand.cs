@@ -64,6 +64,7 @@ public static class StatusCommand
             }
         }
 
+        PrintNotices(output, lines, replies);
         lines.End();
         Evaluate(replies);
     }
@@ -77,19 +78,16 @@ public static class StatusCommand
         if (!parsed.GetValue(context.Json))
         {
             PrintProblems(parsed.InvocationConfiguration.Output, lines, replies);
+            PrintNotices(parsed.InvocationConfiguration.Output, lines, replies);
         }
 
         Evaluate(replies);
     }
 
-    /// <summary>A silent host is no fault while the others excuse it, because it has announced its shutdown.</summary>
-    private static void Evaluate(ImmutableArray<HostReply<StatusReport>> replies)
-    {
-        HashSet<string> excused = [.. replies.SelectMany(reply => reply.Answer?.ShutDownHosts() ?? [])];
-        AllHosts.Evaluate(
-            replies.RemoveAll(reply => reply.Answer is null && excused.Contains(reply.Host)),
-            status => status.Problems.IsEmpty);
-    }
+    private static void Evaluate(ImmutableArray<HostReply<StatusReport>> replies) => AllHosts.Evaluate(
+        replies,
+        status => status.Problems.IsEmpty,
+        [.. replies.SelectMany(reply => reply.Answer?.ShutDownHosts() ?? [])]);
 
     private static void PrintLine(TextWriter output, string host, StatusReport status) => output.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
@@ -100,19 +98,34 @@ public static class StatusCommand
     private static void PrintProblems(
         TextWriter output, StatusLines lines, ImmutableArray<HostReply<StatusReport>> replies)
     {
-        (ProblemDetail Problem, string Hosts)[] found =
-        [
-            .. from reply in replies
-               from problem in reply.Answer?.ProblemDetails ?? []
-               group (Problem: problem, reply.Host) by problem.ToString() into same
-               let hosts = same.Select(one => one.Host).Order(StringComparer.Ordinal)
-               select (same.First().Problem, string.Join(", ", hosts)),
-        ];
+        (ProblemDetail Problem, string Hosts)[] found = Merge(replies, status => status.ProblemDetails);
         foreach (((_, string hosts), string text) in lines.Problems(found, one => one.Problem))
         {
             output.WriteLine($"problem on {hosts}: {text}");
         }
     }
+
+    private static void PrintNotices(
+        TextWriter output, StatusLines lines, ImmutableArray<HostReply<StatusReport>> replies)
+    {
+        (ProblemDetail Notice, string Hosts)[] found = Merge(replies, status => status.NoticeDetails);
+        Dictionary<ProblemDetail, string> hosts = found.ToDictionary();
+        lines.Notices(
+            [.. found.Select(one => one.Notice)],
+            hasProblems: replies.Any(reply => reply.Answer is { ProblemDetails.IsEmpty: false }),
+            notice => output.WriteLine($"notice on {hosts[notice]}: {notice}"));
+    }
+
+    /// <summary>Each different problem or notice, with the hosts that report it.</summary>
+    private static (ProblemDetail, string)[] Merge(
+        ImmutableArray<HostReply<StatusReport>> replies, Func<StatusReport, ImmutableArray<ProblemDetail>> listOf) =>
+    [
+        .. from reply in replies
+           from problem in reply.Answer is { } status ? listOf(status) : []
+           group (Problem: problem, reply.Host) by problem.ToString() into same
+           let hosts = same.Select(one => one.Host).Distinct().Order(StringComparer.Ordinal)
+           select (same.First().Problem, string.Join(", ", hosts)),
+    ];
 
     private static string Describe(ImmutableArray<NarrowPathRow> narrow) =>
         narrow.IsEmpty ? "" : $"; narrower path to {KernelResult.Summary(", ", [.. narrow.Select(path => $"{path.Host} ({path.Mtu})")])}";
@@ -183,7 +196,7 @@ public static class StatusCommand
         }
 
         Line("docker", status.Docker);
-        lines.Notices(status.NoticeDetails, hasProblems: !status.ProblemDetails.IsEmpty);
+        lines.Notices(status.NoticeDetails, !status.ProblemDetails.IsEmpty, notice => Line("notice", $"{notice}"));
         lines.End();
     }
 

@@ -49,13 +49,14 @@ internal sealed class StatusLines(TextWriter output, bool isAbridged)
 
     /// <summary>Of many notices, one of each of the first kinds is shown, and the rest are counted by code.</summary>
     /// <param name="hasProblems">Then all of them are counted, because each one wraps over several lines.</param>
-    public void Notices(ImmutableArray<ProblemDetail> notices, bool hasProblems)
+    /// <param name="print">Writes a notice that is shown.</param>
+    public void Notices(ImmutableArray<ProblemDetail> notices, bool hasProblems, Action<ProblemDetail> print)
     {
         int kindsShown = hasProblems ? 0 : ItemsMax - 1;
         ProblemDetail[] shown = Omits(notices.Length)
             ? [.. notices.DistinctBy(notice => notice.Code).Take(kindsShown)]
             : [.. notices];
-        Array.ForEach(shown, notice => Line("notice", $"{notice}"));
+        Array.ForEach(shown, print);
         if (shown.Length < notices.Length)
         {
             IEnumerable<string> counts =

@@ -105,6 +105,12 @@ public static class ServiceCommands
         {
             output.WriteLine(Printable.Of($"{row.State}: {row.Name}: {row.Cause}: {row.Advice}"));
         }
+
+        foreach (ServiceRow row in rows.Where(row => !row.Drained.IsEmpty))
+        {
+            string containers = Printable.List([.. row.Drained.Select(one => $"{one.Name} on {one.Host}")]);
+            output.WriteLine(Printable.Of($"drained: {row.Name}: {containers}"));
+        }
     }
 
     private static string[] CellsOf(ServiceRow row) =>

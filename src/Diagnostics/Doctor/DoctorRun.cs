@@ -34,6 +34,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
         PeerProbe[] paths = await Task.WhenAll(mesh.Nodes
             .Where(node => !node.Self && node.IsMember() && (hasOpenHost || node.Status == "alive" || !node.IsOutboundOnly()))
             .Where(node => !mesh.IsRejected && !node.BeingRemoved && !IsFormerIdentity(node, mesh))
+            .Where(node => !mesh.ShutDownHosts.Contains(node.Name))
             .Select(node => PeerTest.RunAsync(host, mesh, node, settings.VxlanPort, cancellation)));
         using GatewayHost gateway = GatewayHost.OpenCurrent(settings.RunDirectory);
         ExaminedHost examined = new(settings, daemon, engine, host, gateway, mesh, [.. paths]);
@@ -60,7 +61,7 @@ public sealed class DoctorRun(MeshNetSettings settings, DaemonClient daemon, IEn
             all.AddRange(
                 await ExternalCheck.RunAsync(mesh.External, mesh.Nodes, daemon, cancellation));
             all.AddRange(NatCheck.Evaluate(mesh.Nodes, examined.Ports));
-            all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input));
+            all.Add(HostChecks.Paths([.. paths], examined.Ports, examined.Input, mesh.ShutDownHosts));
         }
 
         if (mesh.IsInMesh)

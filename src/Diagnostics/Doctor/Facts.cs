@@ -27,6 +27,9 @@ public sealed record MeshFacts(
     /// <inheritdoc cref="StatusReport.External"/>
     public string? External { get; init; }
 
+    /// <inheritdoc cref="StatusReport.ShutDownHosts"/>
+    public ImmutableArray<string> ShutDownHosts { get; init; } = [];
+
     public bool IsInMesh => Name.Length > 0;
 
     /// <summary>The members ignore this host, so a probe would fail and blame a firewall.</summary>
@@ -79,6 +82,7 @@ public sealed record MeshFacts(
             OpenIngress = [.. ingress.Where(row => row.Open).Select(row => PortRange.Parse(row.Port)!.Value)],
             External = status.External,
             Edges = status.Edges,
+            ShutDownHosts = [.. status.ShutDownHosts()],
             Pings = [.. await pings],
         };
 

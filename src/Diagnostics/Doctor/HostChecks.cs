@@ -50,10 +50,22 @@ public static class HostChecks
             error is null || !isNeeded ? [] : [DoctorProblems.NoWireGuard.Raise("", error)]);
     }
 
-    public static Diagnosis Paths(ImmutableArray<PeerProbe> peers, Ports ports, InputFilter? input = null) => Diagnosis.Of(
-        "paths",
-        peers.IsEmpty ? "no other host is known" : $"this host reaches {string.Join(", ", peers.Select(Describe))}",
-        peers.SelectMany(peer => PathCheck.Evaluate(peer, ports, input ?? InputFilter.Open)));
+    /// <param name="shutDown">The hosts that were not probed, because they have announced their shutdown.</param>
+    public static Diagnosis Paths(
+        ImmutableArray<PeerProbe> peers, Ports ports, InputFilter? input = null, params ImmutableArray<string> shutDown)
+    {
+        string reached = $"this host reaches {string.Join(", ", peers.Select(Describe))}";
+        string skipped = $"not tested while shut down: {Printable.List(shutDown)}";
+        string seen = (peers.IsEmpty, shutDown.IsEmpty) switch
+        {
+            (true, true) => "no other host is known",
+            (true, false) => skipped,
+            (false, true) => reached,
+            (false, false) => $"{reached}; {skipped}",
+        };
+        return Diagnosis.Of(
+            "paths", seen, peers.SelectMany(peer => PathCheck.Evaluate(peer, ports, input ?? InputFilter.Open)));
+    }
 
     private static string Describe(PeerProbe peer) => peer.Indirect is { } path ? $"{peer.Name} ({path})"
         : peer.PacketBytesMax is { } bytes ? $"{peer.Name} with packets up to {bytes} bytes"

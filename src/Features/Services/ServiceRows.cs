@@ -29,6 +29,7 @@ public static class ServiceRows
             State = health.State.ToString().ToLowerInvariant(),
             Cause = health.Cause,
             Advice = health.Advice,
+            Drained = ContainersOf(running.Where(one => one is { IsDrained: true, IsOnDeadHost: false }), view),
         };
     }
 

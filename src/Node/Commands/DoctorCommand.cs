@@ -66,7 +66,17 @@ public static class DoctorCommand
                 Print(output, all);
             },
             cancellation);
-        AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy));
+        bool areAllHeard = replies.All(reply => reply.Answer is not null);
+        string[] shutDown = areAllHeard ? [] : await FindShutDownAsync(context, parsed, cancellation);
+        AllHosts.Evaluate(replies, all => all.All(diagnosis => diagnosis.IsHealthy), shutDown);
+    }
+
+    private static async Task<string[]> FindShutDownAsync(
+        CliContext context, ParseResult parsed, CancellationToken cancellation)
+    {
+        using DaemonClient daemon = context.Connect(parsed);
+        StatusReport status = await daemon.GetAsync("/meshnet/status", ModelJson.Default.StatusReport, cancellation);
+        return status.ShutDownHosts();
     }
 
     private static void Print(TextWriter output, Diagnosis[] all)

@@ -20,6 +20,7 @@ public sealed class DrainTests(DockerLab lab) : LabTest(lab)
         Assert.Equal("web2", (await Node1.Exec("curl", "-fsS", $"{Node1.Address}:8100/v")).Output);
         Assert.Equal(["500", "200"], await Task.WhenAll(Ready(Node1), Ready(Node2)));
         Assert.Matches($"{Node1.Name} +drained", (await Node2.MeshNet("node", "ls")).Output);
+        Assert.EndsWith($"drained: web: web1 on {Node1.Name}", (await Node2.MeshNet("service", "ls")).Output);
 
         _ = (await Node2.Docker("stop", "web2")).Output;
         await Clients.Get("web1");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using MeshNet.Contracts;
 using MeshNet.Node.Tests.Storage;
+using MeshNet.Protocol.Membership;
 
 namespace MeshNet.Node.Tests.Cli;
 
@@ -15,6 +16,7 @@ public sealed class AllHostsTests : IDisposable
     private readonly StringWriter _error = new();
     private readonly List<string> _asked = [];
     private string _nodes = Nodes(ProductVersion.Text);
+    private string _status = Status();
 
     private string[] Lines => _output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
@@ -36,6 +38,22 @@ public sealed class AllHostsTests : IDisposable
             Lines);
         Assert.Equal((1, "meshnet: no answer from c; something is wrong on a, b\n"), (exit, _error.ToString()));
         Assert.Contains("GET /meshnet/all/status?timeout=2000ms", _asked);
+    }
+
+    [Fact]
+    public async Task A_host_that_was_shut_down_is_a_notice_and_fails_neither_status_nor_doctor()
+    {
+        StatusReport healthy = JsonSerializer.Deserialize(Status(), ModelJson.Default.StatusReport)!;
+        Problem notice = MemberProblems.ShutDown.Raise("c", "c");
+        _status = JsonSerializer.Serialize(
+            healthy.With([notice]), new ModelJson(new JsonSerializerOptions()).StatusReport);
+
+        Assert.Equal(0, await Run("status", [Answer("b", _status), Silent, Answer("a", _status)], "status", "--all"));
+        Assert.Equal($"notice on a, b: {ProblemDetail.Of(notice)}", Lines[^1]);
+        Assert.Equal(0, await Run("doctor", [Answer("a", "[]"), Silent], "doctor", "--all"));
+
+        _status = Status();
+        Assert.Equal(1, await Run("doctor", [Answer("a", "[]"), Silent], "doctor", "--all"));
     }
 
     [Fact]
@@ -186,6 +204,7 @@ public sealed class AllHostsTests : IDisposable
         await using ScriptedDaemon daemon = new(socket, new Dictionary<string, string>
         {
             ["/meshnet/nodes"] = _nodes,
+            ["/meshnet/status"] = _status,
             ["/meshnet/epoch"] = """{"Epoch":1,"Voters":2,"Removals":[]}""",
             [$"/meshnet/all/{question}"] = string.Concat(lines.Select(line => line + "\n")),
         });

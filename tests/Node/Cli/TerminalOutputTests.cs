@@ -269,10 +269,11 @@ public sealed class TerminalOutputTests : IDisposable
     {
         string[] lines = await RunAsync(isTerminal: true, "--help");
         string[] listed = [.. lines.Where(line => line is [' ', ' ', >= 'a' and <= 'z', ..]).Select(line => line.Trim().Split("  ")[0])];
+        string[] nested = ["node ls", "node rm", "node drain", "node resume", "service update"];
 
         Assert.Equal(["init", "join"], listed[..2]);
         Assert.Equal(
-            CommandTree.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Concat(["node ls", "node rm"]).Order(StringComparer.Ordinal),
+            CommandTree.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name).Concat(nested).Order(StringComparer.Ordinal),
             listed.Order(StringComparer.Ordinal));
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 100));
         Assert.Contains(await RunAsync(isTerminal: true, "node", "rm", "--help"), line => line.Contains("--assert-off", StringComparison.Ordinal));
