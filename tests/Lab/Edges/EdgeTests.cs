@@ -191,6 +191,29 @@ public sealed class EdgeTests(EdgeSites sites) : EdgeTest(sites)
     }
 
     [LongFact]
+    public async Task After_a_power_cut_new_visitors_reach_the_other_replica()
+    {
+        const string Burst = """
+            for n in $(seq 40); do curl -fsS --noproxy '*' -m 40 "http://$0/" 2>&1 & sleep 0.05; done; wait
+            """;
+        await AddEdge();
+        int active = await ActiveHost();
+        int[] others = [.. Home.Where(host => host != active)];
+        await Serve(others[0], "lost", "service=site", "ingress=443:80@cloud");
+        await Serve(others[1], "left", "service=site", "ingress=443:80@cloud");
+        await Serves(443, "lost");
+        await Serves(443, "left");
+
+        await Nat.Run("crash", others[0]);
+        CommandResult answers = await Nat.Lab.Outside("sh", "-c", Burst, $"{Server.Address}:443");
+
+        await Nat.Run("boot", others[0]);
+        await Shell(Nat[others[0]], $"docker start c{others[0]}");
+        await Connects(others[0]);
+        Assert.Equal(Enumerable.Repeat("left", 40), answers.Lines);
+    }
+
+    [LongFact]
     public async Task Visitors_return_after_each_failure()
     {
         await AddEdge();
