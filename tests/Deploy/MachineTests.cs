@@ -30,9 +30,9 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
     {
         (Machine first, Machine second) = (machines.First, machines.Second);
         const string Load = """
-            for round in $(seq 2000); do
-              [ ! -e /tmp/end ] || break
-              for way in tasks.web web; do busybox wget -T 20 -qO- $way/v 2>&1; done; busybox sleep 0.1
+            for round in $(busybox seq 2000); do
+              [ ! -e /end ] || break
+              for way in tasks.web web; do busybox wget -qO- $way/v 2>&1; done; busybox sleep 0.1
             done
             """;
         await Task.WhenAll(Serve(first, "first"), Serve(second, "second"));
@@ -55,7 +55,7 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
             string doctor = (await first.Shell("meshnet doctor")).Stdout;
             await second.Reboot();
             await Answers("first second");
-            _ = (await first.Shell("docker exec near busybox touch /tmp/end")).Output;
+            _ = (await first.Shell("docker exec near busybox touch /end")).Output;
 
             Assert.Equal(["first", "second"], (await load).Lines.Distinct().Order());
             string problem =
@@ -73,7 +73,7 @@ public sealed class MachineTests(MeshedMachines machines) : IClassFixture<Meshed
 
         static async Task Serve(Machine machine, string name) => _ = (await machine.Shell($"""
             docker run -d --restart always --stop-signal KILL --name web-{name} --network demo --expose 80 \
-              -l meshnet.vip=web busybox sh -c 'echo {name} >/tmp/v; exec busybox httpd -f -h /tmp'
+              -l meshnet.vip=web busybox sh -c 'echo {name} >/v; exec busybox httpd -f -h /'
             """)).Output;
 
         Task Answers(string pages) => Eventually.Prints(
