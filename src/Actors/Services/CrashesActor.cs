@@ -1,53 +1,48 @@
-using MeshNet.Actors.Docker.Describe;
+using MeshNet.Actors.Health;
+using MeshNet.Actors.Ingress;
 using MeshNet.Protocol.Containers;
+using MeshNet.Protocol.Ingress;
+using MeshNet.Protocol.Policy;
 using MeshNet.Protocol.Services;
+using Histories =
+    System.Collections.Immutable.ImmutableSortedDictionary<string, MeshNet.Protocol.Containers.RunHistory>;
 
 namespace MeshNet.Actors.Services;
 
 /// <summary>
-/// Tells the mesh which of this host's containers have crashed. In the replica, a crash and a stop look the same.
+/// Tells the mesh which of this host's containers have crashed, and reports those that keep crashing. In the replica, a
+/// crash and a stop look the same.
 /// </summary>
 public sealed class CrashesActor : CoalescingActor, IWithTimers
 {
-    /// <summary>A container that exits this soon after a stop signal from Docker was stopped on purpose.</summary>
-    private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
-
-    /// <summary>
-    /// Docker ends its own back-off once a container has run this long. By then the replica also shows whether the
-    /// other containers of a service have crashed too.
-    /// </summary>
-    private static readonly TimeSpan s_stable = TimeSpan.FromSeconds(10);
+    /// <summary>A single crash is over before this.</summary>
+    private static readonly TimeSpan s_loopDelay = TimeSpan.FromSeconds(14);
 
     /// <summary>A container with <c>--rm</c> is gone before this, and so is never announced.</summary>
     private static readonly TimeSpan s_reviewDelay = TimeSpan.FromSeconds(1);
 
     private readonly IActorRef _mesh;
+    private readonly ProblemReporter _problems = new(Context.System);
 
     /// <summary>By container id and network. Docker removes the endpoints before it reports an exit.</summary>
     private readonly Dictionary<string, SortedDictionary<string, EndpointView>> _endpoints = [];
-    private readonly Dictionary<string, TimeSpan> _signalled = [];
-
-    /// <summary>When each container has last exited or started, for as long as that is recent.</summary>
-    private readonly SortedDictionary<string, TimeSpan> _changed = new(StringComparer.Ordinal);
 
     /// <summary>The newest first.</summary>
     private List<CrashedContainer> _crashed = [];
-    private ContainerTable? _containers;
-    private InspectedContainers _inspected = InspectedContainers.None;
+    private Histories? _histories;
+    private Histories? _reviewed;
     private MeshView? _view;
 
     public CrashesActor(IActorRef mesh)
     {
         _mesh = mesh;
         ReceiveNewest<MeshView>(OnView);
-        ReceiveNewest<ContainerTable>(containers =>
+        ReceiveNewest<LocalContainers>(local =>
         {
-            _containers = containers;
-            ReviewSoon();
+            _histories = local.Histories ?? _histories;
+            ReviewIf(_histories != _reviewed);
         });
-        ReceiveNewest<InspectedContainers>(inspected => _inspected = inspected);
-        Receive<EngineEvent>(OnEvent);
-        Receive<Review>(_ => OnReview(_view!));
+        Receive<Review>(review => OnReview(review.Histories, _view!));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -56,12 +51,21 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe<ContainerTable>(Self);
-        Context.System.EventStream.Subscribe<InspectedContainers>(Self);
-        Context.System.EventStream.Subscribe<EngineEvent>(Self);
         Context.System.EventStream.Subscribe<MeshView>(Self);
+        Context.SubscribeToContainers();
         _mesh.Tell(GetMeshView.Instance);
     }
+
+    protected override void PostStop() => _problems.Clear();
+
+    private static bool IsListed(MeshView view, string title) => view.Networks.Values
+        .SelectMany(network => network.Uses.GetValueOrDefault(view.Self)?.Services ?? [])
+        .Any(service => NameComparer.AreOne(service.Title, title));
+
+    private static bool IsOfMesh(EngineContainer row, MeshView view) =>
+        row.Labels.ContainsKey(EngineNames.IngressLabel)
+        || row.Labels.ContainsKey(EngineNames.NetworkLabel)
+        || view.Networks.Values.Any(network => row.References.Any(one => one.NetworkName == network.Record.Name));
 
     private void OnView(MeshView view)
     {
@@ -85,74 +89,67 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
         }
 
         _view = view;
-        ReviewSoon();
+        ReviewIf(_crashed.Count > 0 || _histories != _reviewed);
     }
 
-    private void OnEvent(EngineEvent happened)
+    private void ReviewIf(bool isDue)
     {
-        string id = happened.ContainerId;
-        switch (happened.Kind)
+        if (isDue && _view is not null && _histories is not null && !Timers.IsTimerActive(nameof(Review)))
         {
-            case EngineEventKind.ContainerSignalled
-                when StopDrain.IsStop(happened.Signal, _inspected.Running.GetValueOrDefault(id)?.StopSignal):
-                _signalled[id] = Now;
-                break;
-            case EngineEventKind.ContainerStarted when _crashed.Exists(one => one.Id == id):
-                _changed[id] = Now;
-                break;
-            case EngineEventKind.ContainerDied:
-                OnExit(id, happened.ExitCode);
-                break;
-            case EngineEventKind.ContainerStopped or EngineEventKind.ContainerDestroyed:
-                _signalled.Remove(id);
-                _endpoints.Remove(id);
-                _crashed.RemoveAll(one => one.Id == id);
-                break;
-            default:
-                return;
+            Timers.StartSingleTimer(nameof(Review), new Review(_histories), s_reviewDelay);
+        }
+    }
+
+    private void OnReview(Histories due, MeshView view)
+    {
+        IEnumerable<(string Id, ContainerExit Exit)> exits =
+            from id in due.KeysChangedSince(_reviewed, (one, other) => one.Exit == other.Exit)
+            let exit = due.GetValueOrDefault(id)?.Exit
+            where exit is not null
+            orderby exit.At
+            select (id, exit);
+        foreach ((string id, ContainerExit exit) in exits)
+        {
+            OnExit(id, exit.ErrorCode, view);
         }
 
-        ReviewSoon();
+        _reviewed = due;
+        ForgetEndpoints(view);
+        UpdateCrashes(view);
+        bool hasLoops = ReportLoops(view);
+        bool isOutdated = Announce(view, CrashedContainer.Attribute, CrashedContainer.Describe(_crashed));
+        ReviewIf(hasLoops || isOutdated || _histories != _reviewed || !_crashed.TrueForAll(IsSettled));
     }
 
-    private void OnExit(string id, int code)
+    private void OnExit(string id, int code, MeshView view)
     {
-        bool wasStopped = _signalled.Remove(id, out TimeSpan at) && Now - at < s_stoppingMax;
         _crashed.RemoveAll(one => one.Id == id);
-        if (wasStopped || code == 0 || _view is not { } view)
-        {
-            return;
-        }
-
-        _changed[id] = Now;
         _crashed.InsertRange(
             0,
-            from one in _endpoints.GetValueOrDefault(id, [])
+            from one in code == 0 ? [] : _endpoints.GetValueOrDefault(id, [])
             let services = MeshService.TitlesOf(one.Value.Record, alias => IsListed(view, alias))
-            select new CrashedContainer(id, one.Value.Name, code, one.Key, [.. services]));
+            select new CrashedContainer(id, one.Value.Name, code, one.Key, [.. services])
+            {
+                Alias = WatchLabel.ServiceOf(one.Value),
+            });
     }
 
-    private static bool IsListed(MeshView view, string title) => view.Networks.Values
-        .SelectMany(network => network.Uses.GetValueOrDefault(view.Self)?.Services ?? [])
-        .Any(service => NameComparer.AreOne(service.Title, title));
-
-    private void ReviewSoon()
+    /// <summary>Forgets those of removed containers, and of stopped ones, which may get other networks.</summary>
+    private void ForgetEndpoints(MeshView view)
     {
-        bool hasAny = _crashed.Count > 0 || _view?.AttributeOf(_view.Self, CrashedContainer.Attribute).Length > 0;
-        if (_view is not null && (hasAny || _changed.Count > 0) && !Timers.IsTimerActive(nameof(Review)))
+        foreach ((string id, SortedDictionary<string, EndpointView> known) in _endpoints.ToArray())
         {
-            Timers.StartSingleTimer(nameof(Review), new Review(), s_reviewDelay);
+            bool isOver = _histories!.GetValueOrDefault(id) is null or { RunsSince: null, Exit.ErrorCode: 0 };
+            if (isOver && !view.Networks.Values.Any(one => known.Values.Any(own => one.Endpoints.ContainsKey(own.Id))))
+            {
+                _endpoints.Remove(id);
+            }
         }
     }
 
-    private void OnReview(MeshView view)
+    private void UpdateCrashes(MeshView view)
     {
-        foreach (string id in _changed.Where(one => Now - one.Value >= s_stable).Select(one => one.Key).ToArray())
-        {
-            _changed.Remove(id);
-        }
-
-        _crashed.RemoveAll(one => !_changed.ContainsKey(one.Id) && IsRunningOrGone(one.Id));
+        _crashed.RemoveAll(one => _histories!.GetValueOrDefault(one.Id)?.IsSteady(Now) != false);
 
         // Commands that somebody has tried must not crowd out the services.
         _crashed = [.. _crashed.OrderBy(one => one.Services.IsEmpty).Take(CrashedContainer.PerHostMax)];
@@ -163,26 +160,58 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
             _crashed = _crashed.ConvertAll(
                 one => MayBeOutlived(one) && one.Services.All(working.Contains) ? one with { IsOutlived = true } : one);
         }
-
-        string value = string.Join('\n', _crashed);
-        bool isOutdated = view.AttributeOf(view.Self, CrashedContainer.Attribute) != value;
-        if (isOutdated)
-        {
-            // After a refusal the view stays outdated, and the next review repeats this.
-            _mesh.Tell(new DescribeAttribute(CrashedContainer.Attribute, value), ActorRefs.NoSender);
-        }
-
-        if (isOutdated || _changed.Count > 0)
-        {
-            ReviewSoon();
-        }
     }
 
     private bool MayBeOutlived(CrashedContainer crash) =>
-        crash is { IsOutlived: false, Services.IsEmpty: false } && !_changed.ContainsKey(crash.Id);
+        crash is { IsOutlived: false, Services.IsEmpty: false } && IsSettled(crash);
 
-    private bool IsRunningOrGone(string id) => _containers is not null
-        && _containers.ById.GetValueOrDefault(id) is null or { Running: true, Restarting: false };
+    /// <summary>Whether it has stayed down until the replica shows if its service's others have crashed too.</summary>
+    private bool IsSettled(CrashedContainer crash) => _histories![crash.Id] is { RunsSince: null } history
+        && (history.Exit is null || Now - history.Exit.At >= RunHistory.Steady);
 
-    private sealed record Review;
+    /// <returns>Whether another review is needed.</returns>
+    private bool ReportLoops(MeshView view)
+    {
+        RunHistory[] restarting =
+            [.. _histories!.Values.Where(one => one.IsRestarting(Now) && IsOfMesh(one.Row!, view))];
+        List<string> lines = [];
+        List<Problem> problems = [];
+        foreach (RunHistory loop in restarting.Where(one => Now - one.RestartsSince >= s_loopDelay))
+        {
+            string name = loop.Row!.Name;
+            string label = loop.Row.Labels.GetValueOrDefault(EngineNames.IngressLabel, "");
+            ImmutableArray<IngressPort> ports = [.. IngressLabel.Read(label).Ports];
+            lines.AddRange(ports.Select(port => CrashingContainer.Describe(name, port)));
+
+            // A job that a restart policy repeats ends with code 0.
+            if (ports.IsEmpty && loop.Exit is { ErrorCode: not 0 and int code })
+            {
+                problems.Add(ServiceProblems.Crashing.Raise(name, (name, $"{code}")));
+            }
+        }
+
+        problems.AddRange(
+            from port in lines.Count > 0 ? PortContainers.All(view) : []
+            from one in port.Crashing
+            where one.Host == view.Self
+            select IngressProblems.Crashing.Raise($"{one.Name} {port.Ports}", ($"{port.Ports}", port.Count, one.Name)));
+        _problems.Report(problems);
+        string value = string.Join('\n', lines.Take(CrashingContainer.PerHostMax));
+        return Announce(view, CrashingContainer.Attribute, value) || restarting.Length > 0;
+    }
+
+    /// <returns>Whether the view lacks the value. After a refusal it still does, so a review repeats this.</returns>
+    private bool Announce(MeshView view, string attribute, string value)
+    {
+        bool isOutdated = view.AttributeOf(view.Self, attribute) != value;
+        if (isOutdated)
+        {
+            _mesh.Tell(new DescribeAttribute(attribute, value), ActorRefs.NoSender);
+        }
+
+        return isOutdated;
+    }
+
+    /// <param name="Histories">As they were when the delay began.</param>
+    private sealed record Review(Histories Histories);
 }

@@ -1,5 +1,4 @@
 using MeshNet.Actors.Ingress;
-using MeshNet.Actors.MeshNode;
 using MeshNet.Cli.Ingress;
 using MeshNet.Daemon.Control;
 using MeshNet.Linux.Ingress;
@@ -26,10 +25,8 @@ public static class IngressFeature
         Trace = new IngressTrace(),
         Commands = (root, context) => root.Add(IngressCommand.Create(context)),
         Kernel = IngressObjects.Declare,
+        Metrics = Observe,
     };
-
-    public static readonly Feature Crashes =
-        new(_ => FeatureActor.Of("crash-loops", (_, parts) => new CrashLoopsActor(parts.Mesh))) { Metrics = Observe };
 
     private static void Observe(FigureReader read)
     {

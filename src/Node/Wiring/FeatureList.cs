@@ -43,7 +43,6 @@ public static class FeatureList
         HostSubnetsFeature.Reserved,
         EdgesFeature.Tunnels,
         EgressFeature.Lists,
-        IngressFeature.Crashes,
         AlertsFeature.Posts,
         DockerFeature.Events,
         TransitFeature.Links,

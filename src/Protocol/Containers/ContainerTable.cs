@@ -22,11 +22,15 @@ public sealed record ContainerTable
 
     private TimeSpan? ListingBegan { get; init; }
 
+    public bool IsListed => ListingBegan is not null;
+
     /// <summary>False if the engine is known to have no such container.</summary>
-    public bool MayHave(string id) => ListingBegan is null || ById.ContainsKey(id);
+    public bool MayHave(string id) => !IsListed || ById.ContainsKey(id);
+
+    public bool AwaitsLookup(string id) => Changes.GetValueOrDefault(id) is { State: ChangeState.AwaitsLookup };
 
     /// <summary>Null for an unknown container, and for a renamed one until its new name has been looked up.</summary>
-    public EngineContainer? FindCurrent(string id) => Changes.GetValueOrDefault(id) is { State: ChangeState.AwaitsLookup } ? null : ById.GetValueOrDefault(id);
+    public EngineContainer? FindCurrent(string id) => AwaitsLookup(id) ? null : ById.GetValueOrDefault(id);
 
     public ContainerTable CreatedOrRenamed(string id, TimeSpan now) => this with { Changes = Changes.SetItem(id, new(now, ChangeState.AwaitsLookup)) };
 

@@ -17,6 +17,8 @@ public sealed class ContainerTracker
     private readonly LinkReadings _links;
     private ImmutableSortedDictionary<EndpointId, EndpointSandbox> _sandboxes;
     private InspectedContainers _inspected = InspectedContainers.None;
+    private ImmutableSortedDictionary<string, RunHistory> _histories =
+        ImmutableSortedDictionary.Create<string, RunHistory>(StringComparer.Ordinal);
 
     public ContainerTracker(TrackerMemory memory)
     {
@@ -33,8 +35,17 @@ public sealed class ContainerTracker
 
     public void OnInspected(InspectedContainers inspected) => _inspected = inspected;
 
-    public void OnTable(ContainerTable table)
+    public void OnTable(ContainerTable table, TimeSpan now)
     {
+        foreach (string id in table.ById.KeysChangedSince(_labels.Table.ById, ReferenceEquals))
+        {
+            if (table.ById.TryGetValue(id, out EngineContainer? changed))
+            {
+                _histories = _histories.SetItem(id, HistoryOf(id).With(changed, now));
+            }
+        }
+
+        _histories = _histories.RemoveRange(_histories.Keys.Where(id => !table.MayHave(id) && !table.AwaitsLookup(id)));
         bool hasAnonymous = _containers.All.Any(one => one.IsAnonymous);
         _labels.Follow(table, isTracked: id => hasAnonymous || _containers.Find(id) is not null);
         foreach (EngineContainer row in table.ById.Values.Where(row => row.Running))
@@ -50,14 +61,28 @@ public sealed class ContainerTracker
         return _links.IsUrgent || _containers.All.Any(one => one.Start is not null);
     }
 
-    /// <summary>Docker may change the gateway link of a container that it has connected or disconnected.</summary>
-    /// <returns>Whether a pass is due.</returns>
-    public bool OnNetworksChanged(string id)
+    public IEnumerable<TrackerStep> OnEvent(EngineEvent happened, TimeSpan now)
     {
-        TrackedContainer? container = _containers.Find(id);
-        container?.ReadAt ??= Pass.Resync;
-        return container is { Current.NeedsRules: true };
+        string id = happened.ContainerId;
+        RunHistory history = HistoryOf(id).After(happened, _inspected.Running.GetValueOrDefault(id)?.StopSignal, now);
+        _histories = history == HistoryOf(id) ? _histories : _histories.SetItem(id, history);
+        if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected)
+        {
+            // Docker may change the container's gateway link.
+            _containers.Find(id)?.ReadAt ??= Pass.Resync;
+        }
+
+        return happened.Kind == EngineEventKind.ContainerStarted ? OnStarted(id) : [];
     }
+
+    /// <summary>The pass that must follow an event.</summary>
+    public Pass PassAfter(EngineEvent happened) => happened switch
+    {
+        { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver } => Pass.Change,
+        { Kind: EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected }
+            when _containers.Find(happened.ContainerId) is { Current.NeedsRules: true } => Pass.Resync,
+        _ => Pass.Change,
+    };
 
     /// <summary>The runtime is creating a container's process. It may report that twice.</summary>
     public IEnumerable<TrackerStep> OnRuntimeStarting(string id)
@@ -108,29 +133,14 @@ public sealed class ContainerTracker
         return files.Concat(endpoints.SelectMany(endpoint => Join(endpoint, joining)));
     }
 
-    /// <summary>Docker has reported a start. A labelled container may have kept its endpoint.</summary>
-    public IEnumerable<TrackerStep> OnStarted(string id)
-    {
-        TrackedContainer? container = _containers.Find(id);
-        foreach (TrackerStep step in container?.CheckRun() ?? [])
-        {
-            yield return step;
-        }
-
-        // The next pass still reads its links.
-        container?.Start = container.Start is { } start ? start with { PassesLeft = 0 } : null;
-        if (_labels.Table.ById.GetValueOrDefault(id) is { } row)
-        {
-            Adopt(row);
-        }
-    }
-
     /// <summary>Reads what is due, and publishes the containers if one has changed.</summary>
     public IEnumerable<TrackerStep> Refresh(Pass pass) =>
         _containers.View is null ? [] : StagesOf(pass).SelectMany(stage => stage);
 
     private static bool SharesStack(EngineContainer row) =>
         row.NetworkMode == HostNetwork || row.NetworkMode.StartsWith("container:", StringComparison.Ordinal);
+
+    private RunHistory HistoryOf(string id) => _histories.GetValueOrDefault(id, RunHistory.None);
 
     private IEnumerable<IEnumerable<TrackerStep>> StagesOf(Pass pass)
     {
@@ -166,6 +176,23 @@ public sealed class ContainerTracker
         bool hasOwnStack = networks is not ([] or [EngineNames.NoneMode] or [HostNetwork]);
         bool mayHaveOthers = config is null || ours.Length < networks.Length;
         return hasRules && hasOwnStack && mayHaveOthers ? new(JoinsMesh: ours.Length > 0) : null;
+    }
+
+    /// <summary>Docker has reported a start. A labelled container may have kept its endpoint.</summary>
+    private IEnumerable<TrackerStep> OnStarted(string id)
+    {
+        TrackedContainer? container = _containers.Find(id);
+        foreach (TrackerStep step in container?.CheckRun() ?? [])
+        {
+            yield return step;
+        }
+
+        // The next pass still reads its links.
+        container?.Start = container.Start is { } start ? start with { PassesLeft = 0 } : null;
+        if (_labels.Table.ById.GetValueOrDefault(id) is { } row)
+        {
+            Adopt(row);
+        }
     }
 
     /// <summary>Begins to track a container with rules that runs already.</summary>
@@ -341,6 +368,7 @@ public sealed class ContainerTracker
         {
             Unattached = [.. unattached.Select(one => one.Current)],
             Sandboxes = _sandboxes.SetItems(standIns.Select(one => KeyValuePair.Create(one.Endpoint, one))),
+            Histories = _labels.Table.IsListed ? _histories : null,
             Dns = dns,
             IsInspected = _inspected.IsComplete,
         };

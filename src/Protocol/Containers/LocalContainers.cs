@@ -15,6 +15,9 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
     /// <summary>The running containers without a mesh network that have an egress list, or had one before.</summary>
     public ImmutableArray<LocalContainer> Unattached { get; init; } = [];
 
+    /// <summary>Of all of the engine's containers, running or not, by id; null until they have been listed.</summary>
+    public ImmutableSortedDictionary<string, RunHistory>? Histories { get; init; }
+
     public EngineDns Dns { get; init; } = EngineDns.None;
 
     /// <inheritdoc cref="InspectedContainers.IsComplete"/>
@@ -45,5 +48,5 @@ public sealed record LocalContainers(ImmutableArray<LocalContainer> All)
         All.SequenceEqual(other.All)
         && Unattached.SequenceEqual(other.Unattached)
         && Sandboxes.Values.SequenceEqual(other.Sandboxes.Values)
-        && (Dns, IsInspected) == (other.Dns, other.IsInspected);
+        && (Dns, Histories, IsInspected) == (other.Dns, other.Histories, other.IsInspected);
 }

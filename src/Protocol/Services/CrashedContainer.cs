@@ -17,11 +17,21 @@ public sealed record CrashedContainer(string Id, string Name, int ExitCode, stri
     /// <summary>Its service has worked since, so stopping the other containers later is no failure.</summary>
     public bool IsOutlived { get; init; }
 
+    /// <summary>The name by which a host of 0.7.0 knows its service.</summary>
+    public string Alias { get; init; } = "";
+
     /// <summary>It has not crashed: see <see cref="StoppedByShutdown"/>.</summary>
     public bool IsShutDown { get; private init; }
 
     public static IEnumerable<CrashedContainer> On(MeshView view, NodeId host) =>
-        view.AttributeOf(host, Attribute).Split('\n').Select(Parse).OfType<CrashedContainer>();
+        view.AttributeOf(host, Attribute).Split('\n').Select(Parse).OfType<CrashedContainer>()
+            .DistinctBy(one => (one.Id, one.Network));
+
+    /// <summary>The attribute's value. It repeats the open crashes in the five fields that 0.7.0 requires.</summary>
+    public static string Describe(IReadOnlyList<CrashedContainer> crashes) => string.Join('\n', [
+        .. crashes.Select(one => $"{one}"),
+        .. crashes.Where(one => !one.IsOutlived).Select(one => one.LineWith(one.Alias)),
+    ]);
 
     /// <summary>The containers that a host's shutdown has stopped, which its services miss as after a crash.</summary>
     public static IEnumerable<CrashedContainer> StoppedByShutdown(MeshView view, NodeId host)
@@ -48,13 +58,13 @@ public sealed record CrashedContainer(string Id, string Name, int ExitCode, stri
         && int.TryParse(code, CultureInfo.InvariantCulture, out int exitCode)
             ? new(id, name, exitCode, network, [.. services.Split(',', StringSplitOptions.RemoveEmptyEntries)])
             {
-                IsOutlived = marks.Contains(Outlived),
+                IsOutlived = marks is [Outlived, ..],
+                Alias = marks is [_, var alias, ..] ? alias : services,
             }
             : null;
 
-    public override string ToString()
-    {
-        string[] fields = [Id, Name, $"{ExitCode}", Network, string.Join(',', Services), IsOutlived ? Outlived : ""];
-        return string.Join('\t', fields.Select(Printable.Of));
-    }
+    public override string ToString() => LineWith(string.Join(',', Services), IsOutlived ? Outlived : "", Alias);
+
+    private string LineWith(params string[] rest) =>
+        string.Join('\t', new[] { Id, Name, $"{ExitCode}", Network }.Concat(rest).Select(Printable.Of));
 }

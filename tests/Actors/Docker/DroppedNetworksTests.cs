@@ -18,6 +18,7 @@ public sealed class DroppedNetworksTests : EngineTestKit
         Engine.Containers.Add(Mesh.Container('c', "web", running: false, mode: "demo"));
         Engine.Details[Web] = Mesh.Details('c', "web", process: 0) with { RestartPolicy = "always" };
         Become(running: false, "", Demo, Front);
+        StartTracker();
     }
 
     private IEnumerable<ConfiguredNetwork> Networks => Engine.Configs[Web].Networks.OrderBy(one => one.Name);

@@ -34,8 +34,7 @@ public abstract class EngineTestKit : ActorTestKit
         get => _view;
         set
         {
-            _view = value;
-            Sys.EventStream.Publish(value);
+            Publish(value);
             RunUntilIdle();
         }
     }
@@ -56,6 +55,16 @@ public abstract class EngineTestKit : ActorTestKit
         Events = Sys.ActorOf(PropsFactory.Create(() => new DockerActor(Engine, Engine, Store, Actors, options ?? new())), "docker");
         RunUntilIdle();
     }
+
+    /// <summary>Changes the view without running the actors, as an answer must.</summary>
+    protected void Publish(MeshView view)
+    {
+        _view = view;
+        Sys.EventStream.Publish(view);
+    }
+
+    /// <summary>For the actors that read the tracker's view.</summary>
+    protected void StartTracker() => Sys.ActorOf(new FakeSandboxes().Publisher(Engine, Actors.Mesh));
 
     protected T[] Questions<T>() => [.. Asked.OfType<T>()];
 

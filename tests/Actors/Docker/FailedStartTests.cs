@@ -6,7 +6,11 @@ public sealed class FailedStartTests : EngineTestKit
 {
     private const string PluginMissing = "failed to create endpoint web on network demo: plugin \"meshnet\" not found";
 
-    public FailedStartTests() => Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
+    public FailedStartTests()
+    {
+        Engine.Networks.Add(Mesh.Engine(Mesh.EngineId('a'), "demo", Mesh.Net(7)));
+        StartTracker();
+    }
 
     private IEnumerable<string> Unrevived =>
         Reported().Where(problem => problem.Type == DockerProblems.NotRevived).Select(problem => problem.Message);
@@ -227,6 +231,7 @@ public sealed class FailedStartTests : EngineTestKit
         Engine.Refusals["start c"] = "remote: network demo is full";
         Start();
         Assert.Single(Unrevived);
+        Change(web => web with { ProcessId = 7, StartError = "" });
         Do(() => Engine.Emit(action, containerId: Mesh.EngineId('c')));
         Assert.Empty(Unrevived);
     }
@@ -242,6 +247,36 @@ public sealed class FailedStartTests : EngineTestKit
         Assert.DoesNotContain("start d", Engine.Calls);
         Do(() => Engine.Release("start c"));
         Assert.Contains("start d", Engine.Calls);
+    }
+
+    [Fact]
+    public void One_that_a_user_has_started_and_stopped_while_it_waited_for_its_turn_stays_stopped()
+    {
+        string db = Mesh.EngineId('d');
+        Stopped("always", "demo", PluginMissing);
+        Engine.Containers.Add(Mesh.Container('d', "db", running: false, mode: "demo"));
+        Engine.Details[db] = Engine.Details[Mesh.EngineId('c')] with { Id = db };
+        Engine.Hold("start c");
+        Start();
+
+        Engine.Details[db] = Engine.Details[db] with { StartError = "" };
+        Do(() => Engine.Emit(EngineEventKind.ContainerStarted, containerId: db));
+        Do(() => Engine.Release("start c"));
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.DoesNotContain("start d", Engine.Calls);
+    }
+
+    [Fact]
+    public void Late_news_of_an_exit_before_the_failed_start_does_not_end_the_retries()
+    {
+        Stopped("always", "demo", PluginMissing);
+        Engine.Refusals["start c"] = "remote: network demo is full";
+        Start();
+
+        Do(() => Engine.EmitExit(Mesh.EngineId('c'), 255));
+        Engine.Refusals.Clear();
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.True(Engine.Details[Mesh.EngineId('c')].Running);
     }
 
     /// <summary>Before Docker 28, it leaves the count of an earlier crash and the mark of the stop.</summary>

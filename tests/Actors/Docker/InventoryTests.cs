@@ -15,7 +15,7 @@ public sealed class InventoryTests : EngineTestKit
         TestProbe listener = CreateTestProbe("listener");
         listener.SetAutoPilot((_, message) => _published.Add(((LocalContainers)message).Dns));
         Sys.EventStream.Subscribe(listener.Ref, typeof(LocalContainers));
-        Sys.ActorOf(new FakeSandboxes().Publisher(Engine, Actors.Mesh));
+        StartTracker();
         RunUntilIdle();
         Engine.Networks.Add(Mesh.Engine(s_bridge, "alpha", driver: "bridge"));
         Engine.Containers.Add(Mesh.Container('d', "alpha-db-1", mode: "alpha") with { Networks = [s_bridge] });

@@ -78,7 +78,6 @@ public sealed class DockerActor : WorkQueueActor
             Child("mirror", () => new MirrorActor(engine, mesh, options)),
             _labels,
             Child("describe", () => new DescribeActor(engine, processes, inspector, mesh, options)),
-            _repair,
             .. processTable is null ? [] : new[] { Child("exits", () => new ExitWatchActor(processTable, mesh.Mesh)) },
             inspector,
         ];
@@ -308,6 +307,7 @@ public sealed class DockerActor : WorkQueueActor
         _status = _status with { Reachable = false, Error = reason };
         ReportProblems();
         Publish(new EngineAway());
+        _repair.Tell(new EngineAway());
     }
 
     /// <summary>At a boot the daemon starts before dockerd, so waiting for that is no warning at first.</summary>
@@ -365,6 +365,7 @@ public sealed class DockerActor : WorkQueueActor
         Context.System.EventStream.Publish(_containers);
         EngineListed complete = new(listed.Listing, listed.Began, _view!, _containers);
         _references.Tell(complete);
+        _repair.Tell(complete);
         Publish(complete);
         _networkEvents.ForEach(Publish);
         bool isOpen = _cutOff.Review(listed.Listing, _view!);

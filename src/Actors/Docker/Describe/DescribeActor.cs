@@ -129,7 +129,7 @@ internal sealed class DescribeActor : TaskActor, IWithTimers
                 {
                     Self.Tell(new StopDrain.StopsWanted(id));
                 }
-                else if (StopDrain.IsEnd(happened.Signal) && _stacks.Remove(id))
+                else if (RunHistory.IsEnd(happened.Signal) && _stacks.Remove(id))
                 {
                     // If it survives the signal, the next listing brings it back.
                     PublishSharers();

@@ -10,16 +10,10 @@ namespace MeshNet.Actors.Docker.Describe;
 /// <param name="describeAgain">Called with a container that has survived, to restore its health.</param>
 internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerScheduler timers, ITimeProvider clock, Action<string> describeAgain)
 {
-    private const int Kill = 9;
-    private const int Terminate = 15;
-
     /// <summary>How long to wait for a signal's event after Docker's state write; it usually takes about 100 ms.</summary>
     private static readonly TimeSpan s_signalTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan s_recheckDelay = TimeSpan.FromSeconds(1);
-
-    /// <summary>A container that still runs after this long has survived the signal.</summary>
-    private static readonly TimeSpan s_stoppingMax = TimeSpan.FromMinutes(5);
 
     /// <summary>When each container began to stop, on the monotonic clock.</summary>
     private readonly SortedDictionary<string, TimeSpan> _stopping = new(StringComparer.Ordinal);
@@ -32,13 +26,6 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
 
     /// <summary>Those whose signal is one to stop only if a <c>docker stop</c> waits for them.</summary>
     private readonly SortedSet<string> _uncertain = new(StringComparer.Ordinal);
-
-    /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
-    public static bool IsEnd(int signal) => signal is Terminate or Kill;
-
-    /// <summary>Whether a signal is meant to stop a container, and not, for example, to reload it.</summary>
-    /// <param name="stopSignal">The container's own; null if it has not been inspected.</param>
-    public static bool IsStop(int signal, int? stopSignal) => IsEnd(signal) || signal == stopSignal;
 
     public bool IsStopping(string id) => _stopping.ContainsKey(id);
 
@@ -57,7 +44,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
     /// <returns>Whether that must be decided by <see cref="OnStops"/>.</returns>
     public bool OnSignal(string id, int signal, int? stopSignal)
     {
-        if (IsStop(signal, stopSignal))
+        if (RunHistory.IsStop(signal, stopSignal))
         {
             timers.Cancel(id);
             _uncertain.Remove(id);
@@ -127,7 +114,7 @@ internal sealed class StopDrain(OwnEndpoints own, IActorRef mesh, ITimerSchedule
 
     public void UndrainSurvivors()
     {
-        foreach (string id in _stopping.Where(one => clock.MonotonicClock - one.Value > s_stoppingMax).Select(one => one.Key).ToArray())
+        foreach (string id in _stopping.Where(one => clock.MonotonicClock - one.Value > RunHistory.StoppingMax).Select(one => one.Key).ToArray())
         {
             Undrain(id);
         }

@@ -31,7 +31,7 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         _store = new(store, saved, new(Context.System), _log);
         _tracker = new(_store.Read());
         Receive<MeshView>(view => RefreshIf(_tracker.OnView(view)));
-        Note<ContainerTable>(_tracker.OnTable);
+        Note<ContainerTable>(table => _tracker.OnTable(table, Now));
         Note<InspectedContainers>(_tracker.OnInspected);
         Note<RuntimeStarting>(starting => Execute(_tracker.OnRuntimeStarting(starting.Id), starting));
         Note<Found>(OnFound);
@@ -45,7 +45,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
             Execute(_tracker.OnJoining(joining));
             _waiting.Add((Sender, null));
         });
-        Receive<EngineEvent>(OnEngineEvent);
+        Receive<EngineEvent>(happened =>
+        {
+            Execute(_tracker.OnEvent(happened, Now));
+            Coalesce(_tracker.PassAfter(happened));
+        });
         Receive<KernelChanged>(_ =>
         {
             RefreshIf(_tracker.OnLinksChanged());
@@ -56,6 +60,8 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     public static FeatureActor Feature(ISandboxReader reader, ISandboxMemory saved, IContainerProcesses processes)
     {
@@ -101,11 +107,11 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         Coalesce(Pass.Change);
     });
 
-    private void RefreshIf(bool isDue, Pass pass = Pass.Change)
+    private void RefreshIf(bool isDue)
     {
         if (isDue)
         {
-            Coalesce(pass);
+            Coalesce(Pass.Change);
         }
     }
 
@@ -114,20 +120,6 @@ public sealed class LocalContainersActor : TaskActor, IWithTimers, IBlocks
         if (!Timers.IsTimerActive(nameof(Pass.Resync)))
         {
             Timers.StartSingleTimer(nameof(Pass.Resync), Pass.Resync, s_recheckDelay);
-        }
-    }
-
-    private void OnEngineEvent(EngineEvent happened)
-    {
-        if (happened.Kind == EngineEventKind.ContainerStarted)
-        {
-            Execute(_tracker.OnStarted(happened.ContainerId));
-            Coalesce(Pass.Change);
-        }
-        else if (happened.Kind is EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected)
-        {
-            bool isJoin = happened is { Kind: EngineEventKind.NetworkConnected, Driver: EngineNames.Driver };
-            RefreshIf(_tracker.OnNetworksChanged(happened.ContainerId), isJoin ? Pass.Change : Pass.Resync);
         }
     }
 

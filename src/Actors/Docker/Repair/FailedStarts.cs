@@ -27,6 +27,9 @@ internal sealed class FailedStarts(IDurableStore store)
 
     /// <summary>Stopped containers that need no other inspection, unless they run again or dockerd restarts.</summary>
     private readonly SortedSet<string> _judged = new(StringComparer.Ordinal);
+
+    /// <summary>Those of <see cref="_dockers"/> that may have run since their last inspection.</summary>
+    private readonly SortedSet<string> _doubted = new(StringComparer.Ordinal);
     private string _engineStart = "";
 
     /// <summary>The containers that may be waiting for another one to run.</summary>
@@ -38,6 +41,8 @@ internal sealed class FailedStarts(IDurableStore store)
         !container.Dependencies.IsEmpty && HasFailed(container, s_dependencyErrors);
 
     public bool Has(string id) => _dockers.Contains(id);
+
+    public bool IsDue(string id) => Has(id) && !_doubted.Contains(id);
 
     /// <returns>The containers to inspect. A failed restart sends no event.</returns>
     public string[] Follow(EngineListing listing, IEnumerable<string> inMesh)
@@ -53,6 +58,7 @@ internal sealed class FailedStarts(IDurableStore store)
         }
 
         _dockers.IntersectWith(listing.Containers.Select(one => one.Id));
+        _doubted.IntersectWith(_dockers);
         _judged.IntersectWith(stopped);
 
         // When a removed network returns, its containers are in the mesh again without an event of their own.
@@ -77,7 +83,9 @@ internal sealed class FailedStarts(IDurableStore store)
             _ => false,
         };
 
-        Forget(container.Id);
+        _dockers.Remove(container.Id);
+        _judged.Remove(container.Id);
+        _doubted.Remove(container.Id);
         if (isDockers)
         {
             _dockers.Add(container.Id);
@@ -91,11 +99,11 @@ internal sealed class FailedStarts(IDurableStore store)
         return isDockers;
     }
 
-    /// <summary>For a container that has run, or is gone.</summary>
-    public void Forget(string id)
+    /// <summary>For a container that has run. The next inspection tells whether that was after its failure.</summary>
+    public void Doubt(string id)
     {
-        _dockers.Remove(id);
         _judged.Remove(id);
+        _doubted.UnionWith(Has(id) ? [id] : []);
     }
 
     /// <exception cref="StoreException">The next call tries again.</exception>

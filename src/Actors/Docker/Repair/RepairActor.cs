@@ -42,6 +42,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     private bool _isStartingAlone;
     private MeshView? _view;
     private ContainerTable _containers = ContainerTable.Empty;
+    private ImmutableSortedDictionary<string, RunHistory>? _histories;
     private SortedSet<string> _inMesh = [];
 
     /// <summary>Null until they are known. A start before that could fail for one of them.</summary>
@@ -70,7 +71,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
             _description = null;
             _withoutAddress.Clear();
         });
-        Receive<EngineEvent>(OnEvent);
+        Receive<LocalContainers>(local => OnHistories(local.Histories));
         Receive<ContainerTable>(OnContainers);
         Receive<ContainerConnecting>(_ => _description is not { HasFaultsOf29: true }, _ => { });
         Receive<ContainerConnecting>(connecting =>
@@ -86,7 +87,11 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         Receive<Reconnected>(OnReconnected);
     }
 
-    protected override void PreStart() => Context.System.EventStream.Subscribe<ContainerConnecting>(Self);
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe<ContainerConnecting>(Self);
+        Context.SubscribeToContainers();
+    }
 
     protected override void PostStop()
     {
@@ -120,29 +125,31 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         Continue([.. stopped, .. stale, .. _dropped.Unsettled, .. _failures.Keys]);
     }
 
-    private void OnEvent(EngineEvent happened)
+    /// <summary>The view can be older than a listing or an inspection, so it only asks for another step.</summary>
+    private void OnHistories(ImmutableSortedDictionary<string, RunHistory>? histories)
     {
-        string id = happened.ContainerId;
-        switch (happened.Kind)
+        foreach (string id in histories?.KeysChangedSince(_histories, ReferenceEquals) ?? [])
         {
-            case EngineEventKind.ContainerDestroyed:
-                _dropped.KeepOnly(other => other != id);
+            RunHistory former = _histories?.GetValueOrDefault(id) ?? RunHistory.None;
+            if (!histories!.TryGetValue(id, out RunHistory? history))
+            {
+                _dropped.KeepOnly(other => other != id || _containers.MayHave(id));
                 Continue();
-                break;
-            case EngineEventKind.ContainerDied:
-                _starts.Forget(id);
-                break;
-            case EngineEventKind.ContainerStarted:
-                _starts.Forget(id);
+            }
+            else if (history.Transitions != former.Transitions)
+            {
+                _starts.Doubt(id);
                 _failures.Remove(id);
                 _withoutAddress.Remove(id);
                 Continue([.. _starts.Waiting, .. _dropped.Ids.Intersect([id])]);
-                break;
-            case EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected
-                or EngineEventKind.ContainerRenamed when _dropped.Of(id) is not null:
+            }
+            else if (history.Edits != former.Edits && _dropped.Of(id) is not null)
+            {
                 Continue(id);
-                break;
+            }
         }
+
+        _histories = histories ?? _histories;
     }
 
     private void OnContainers(ContainerTable containers)
@@ -316,9 +323,9 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
                 continue;
             }
 
-            if (!_starts.Has(next.Id))
+            if (!_starts.IsDue(next.Id))
             {
-                // A user has started it while it waited for its turn, and may have stopped it again.
+                // A user may have started it while it waited for its turn, and stopped it again.
                 EndStep(next.Id);
                 continue;
             }
