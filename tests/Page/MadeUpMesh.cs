@@ -190,6 +190,9 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         7,
         index == 1 && !IsHealthy ? MemberStatus.Dead : MemberStatus.Alive);
 
+    private static NodeRecord RecordOf(Member host) =>
+        new(host.Name, host.Address.Address, 1500, "0.1.0") { JoinedOver = [IPNetwork.Parse("192.168.0.0/16")] };
+
     private PathAnswers KnownPaths(Func<Member, PeerStatus> pathTo) => new(
         new(Inbound.Open, NatKind.None, null, Members.Skip(1).ToImmutableSortedDictionary(member => member.Id, pathTo)),
         new(Members.ToImmutableSortedDictionary(member => member.Id, _ => TimeSpan.FromMilliseconds(0.3))));
@@ -205,7 +208,7 @@ internal sealed class MadeUpMesh : IAsyncDisposable
         return new(
             1,
             Members[0].Id,
-            Members.ToImmutableSortedDictionary(member => member.Id, member => new NodeRecord(member.Name, member.Address.Address, 1500, "0.1.0")),
+            Members.ToImmutableSortedDictionary(member => member.Id, RecordOf),
             Enumerable.Range(0, networks).ToImmutableSortedDictionary(index => new NetworkId((UInt128)(index + 1)), index => NetworkOf(index, endpoints[index])),
             ImmutableSortedDictionary<string, NetworkId>.Empty,
             []);

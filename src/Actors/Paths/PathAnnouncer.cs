@@ -5,7 +5,6 @@ internal sealed class PathAnnouncer(IActorRef mesh)
 {
     private TunnelRecord? _tunnel;
     private PathsRecord? _paths;
-    private ImmutableSortedDictionary<NodeId, EncryptionRecord>? _repeatedFor;
     private MeshView? _inheritedFor;
 
     /// <summary>Lets a record that was sent, but is still not in the replica, be sent again.</summary>
@@ -14,12 +13,6 @@ internal sealed class PathAnnouncer(IActorRef mesh)
         _tunnel = null;
         _paths = null;
         _inheritedFor = null;
-    }
-
-    public void OnRefused()
-    {
-        AllowRepeats();
-        _repeatedFor = null;
     }
 
     /// <param name="error">Why WireGuard is unavailable; empty if it is available.</param>
@@ -61,31 +54,18 @@ internal sealed class PathAnnouncer(IActorRef mesh)
 
     public void AnnounceInherited(MeshView? view)
     {
-        if (view?.Nodes.GetValueOrDefault(view.Self)?.JoinedOver is not { } subnets
+        if (view is null
+            || !view.Nodes.ContainsKey(view.Self)
             || (_inheritedFor is not null && HostPaths.AreSame(_inheritedFor, view)))
         {
             return;
         }
 
         _inheritedFor = view;
-        ValueArray<InheritedPath> paths = new HostPaths(view).Privacy.Inherit(subnets);
+        ValueArray<InheritedPath> paths = new HostPaths(view).Privacy.StillInherited();
         if (paths != view.Encryption.GetValueOrDefault(view.Self, EncryptionRecord.None).Inherited)
         {
             mesh.Tell(new DescribeInheritedPaths(paths));
-        }
-    }
-
-    /// <summary>Every host repeats that encryption is required, so that this outlives its author (I15).</summary>
-    public void RepeatRequirement(MeshView? view)
-    {
-        if (view is not null
-            && view.Nodes.ContainsKey(view.Self)
-            && view.Encryption.GetValueOrDefault(view.Self, EncryptionRecord.None).Stage < EncryptionStage.Required
-            && view.Encryption.Values.Any(record => record.Stage == EncryptionStage.Required)
-            && !ReferenceEquals(_repeatedFor, view.Encryption))
-        {
-            _repeatedFor = view.Encryption;
-            mesh.Tell(new DescribeEncryption(EncryptionStage.Required));
         }
     }
 }

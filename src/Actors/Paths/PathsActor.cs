@@ -49,7 +49,7 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         _findings = new(Log);
         Context.ActorOf(BackOffSupervisor.Create(() => new OnDemandProbesActor(setup.Transport, setup.Probes)), "tests");
         Receive<Acknowledged>(_ => { });
-        Receive<Refused>(_ => _announcer.OnRefused());
+        Receive<Refused>(_ => _announcer.AllowRepeats());
         Receive<ChangeUnderlay>(OnUnderlay);
         Receive<MembershipView>(members => _members = members);
         Receive<RescopeDue>(_ => setup.Driver.Tell(new CountOverlays()));
@@ -180,7 +180,6 @@ public sealed class PathsActor : Reconciler<TunnelPlan>
         AnnounceTunnel();
         _announcer.AnnouncePaths(View, _state?.Record);
         _announcer.AnnounceInherited(View);
-        _announcer.RepeatRequirement(View);
     }
 
     private void OnOutput(ProbeOutput output)

@@ -156,7 +156,7 @@ public static class ManagementRoutes
         Post(routes, "/meshnet/rejoin/clone", _ => control.RejoinAsync(RejoinKind.Clone, CancellationToken.None))
             .Describe("Makes a clone a host of its own");
         Post(routes, "/meshnet/key/rotate", cancellation => RotateAsync(control, cancellation)).Describe("Rotates the mesh key");
-        Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Moves the paths between public addresses into WireGuard, if all their tunnels work");
+        Post(routes, "/meshnet/encrypt", control.EncryptPathsAsync).Describe("Tests the tunnels of the paths that are still in clear after an upgrade");
         Post(routes, "/meshnet/tunnel/rotate", control.RotateTunnelKeyAsync).Describe("Rotates this host's WireGuard key pair");
         routes.MapDelete("/meshnet/networks/{name}", remove).Returns<RemovedNetwork>()
             .Describe("Deletes a network", s_network with { Description = "A network's name" });

@@ -52,7 +52,7 @@ public interface IMeshControl
     /// <summary>Rotates this host's WireGuard key pair, provided that all other hosts are reachable.</summary>
     Task<string> RotateTunnelKeyAsync(CancellationToken cancellation);
 
-    /// <summary>Tests the tunnels between all public addresses, and moves those paths into them if all work.</summary>
+    /// <summary>Waits for the tunnels of the paths that are still in clear after an upgrade.</summary>
     Task<string> EncryptPathsAsync(CancellationToken cancellation);
 
     /// <summary>Removes hosts permanently, and reports what reclaiming their addresses still waits for.</summary>

@@ -5,7 +5,7 @@ using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Daemon.Lifecycle;
 
-/// <summary>Moves the paths between public addresses into WireGuard, and tells a host that joins how its paths are protected.</summary>
+/// <summary>Waits for paths to move into WireGuard, and tells a host that joins how its paths are protected.</summary>
 internal sealed class PathEncryptor(MeshPresence presence)
 {
     /// <summary>Enough for four handshakes, which WireGuard tries five seconds apart.</summary>
@@ -22,28 +22,15 @@ internal sealed class PathEncryptor(MeshPresence presence)
     /// <exception cref="ControlException">A tunnel does not work.</exception>
     public async Task<string> EncryptAsync(CancellationToken cancellation)
     {
-        MeshView view = await ViewAsync(cancellation);
-        if (new HostPaths(view).Privacy.Stage >= EncryptionStage.Required)
+        string[] failures = await UntilNoneAsync(
+            async () => TunnelTest.Failures(await ViewAsync(cancellation)), s_testTime, cancellation);
+        if (failures.Length > 0)
         {
-            string[] waiting = await TestAsync(cancellation);
-            return waiting.Length == 0
-                ? "this mesh already encrypts the paths between public addresses"
-                : throw StillInClear(waiting);
+            string message = $"some paths stay in clear, because {KernelResult.Summary("; ", [.. failures])}";
+            throw ControlException.Conflict(message, RefusalCode.HostUnreachable);
         }
 
-        EncryptionStage outcome = EncryptionStage.Off;
-        try
-        {
-            await presence.AskAsync<Acknowledged>(new DescribeEncryption(EncryptionStage.Testing), cancellation);
-            string[] failures = await TestAsync(cancellation);
-            outcome = failures.Length == 0 ? EncryptionStage.Required : throw StillInClear(failures);
-        }
-        finally
-        {
-            await presence.AskAsync<Acknowledged>(new DescribeEncryption(outcome), CancellationToken.None);
-        }
-
-        return "the paths between public addresses now use WireGuard";
+        return "this mesh already encrypts the paths between public addresses";
     }
 
     /// <summary>Lines that follow a successful join. It waits for the tunnels that replace a plain path, because nothing else has tested their port.</summary>
@@ -74,12 +61,6 @@ internal sealed class PathEncryptor(MeshPresence presence)
             ? []
             : [summary, .. failures, .. PrivacyProblems.Of(view).Take(1).Select(problem => $"{problem}")];
     }
-
-    private static ControlException StillInClear(string[] failures) => ControlException.Conflict(
-        $"some paths stay in clear, because {KernelResult.Summary("; ", [.. failures])}", RefusalCode.HostUnreachable);
-
-    private Task<string[]> TestAsync(CancellationToken cancellation) => UntilNoneAsync(
-        async () => TunnelTest.Failures(await ViewAsync(cancellation)), s_testTime, cancellation);
 
     private static async Task<string[]> UntilNoneAsync(Func<Task<IEnumerable<string>>> find, TimeSpan limit, CancellationToken cancellation)
     {

@@ -38,8 +38,8 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
     /// <inheritdoc cref="LastUnderlay.Joined"/>
     public IPAddress? Joined { get; init; }
 
-    /// <inheritdoc cref="LastUnderlay.JoinedOver"/>
-    public ValueArray<IPNetwork>? JoinedOver { get; init; }
+    /// <summary>The private subnet of the init or join, or none.</summary>
+    public ValueArray<IPNetwork> JoinedOver { get; init; } = [];
 
     /// <inheritdoc cref="LastUnderlay.Secondaries"/>
     public ImmutableArray<IPAddress> Secondaries { get; init; } = [];
@@ -67,7 +67,7 @@ public sealed record UnderlayLink(IPEndPoint Address, string LinkName, int LinkM
         {
             Mac = Mac,
             PathMtus = Paths,
-            JoinedOver = JoinedOver is { } subnets ? [.. subnets, .. external] : null,
+            JoinedOver = [.. JoinedOver, .. external],
         };
     }
 

@@ -74,7 +74,7 @@ public sealed class HostPaths(MeshView view)
         if (host.IsTooOld)
         {
             return new VxlanRoute.None(
-                $"{host.Name} runs MeshNet {host.Version}, which is too old for this mesh: upgrade it to 0.6.0 first");
+                $"{host.Name} runs MeshNet {host.Version}, which is too old for this mesh: upgrade it to 0.7.0 first");
         }
 
         PeerLink? link = LinkBetween(view.Self, peer);

@@ -1,36 +1,21 @@
 namespace MeshNet.Messages;
 
-/// <summary>
-/// Whether the paths between public addresses are encrypted where one end runs 0.6.0. The highest stage that any host
-/// has published applies to all.
-/// </summary>
-public enum EncryptionStage : byte
-{
-    /// <summary>As in a mesh that 0.2.0 founded: two hosts that reach each other use plain VXLAN.</summary>
-    Off = 0,
-
-    /// <summary>Those pairs set up their tunnels and probe them, but keep using plain VXLAN.</summary>
-    Testing = 1,
-
-    /// <summary>Those pairs use only their tunnels. Every host repeats this stage in its own log, so that it outlives any of them.</summary>
-    Required = 2,
-}
-
 /// <summary>What a host has published on the move of its paths into WireGuard.</summary>
-public sealed record EncryptionRecord(EncryptionStage Stage)
+/// <param name="Inherited">
+/// The paths that were in clear before the upgrade to 0.7.0, at an address that the operator has not chosen. Each stays
+/// in clear until its tunnel has answered, so that an upgrade cuts none.
+/// </param>
+public sealed record EncryptionRecord(ValueArray<InheritedPath> Inherited)
 {
-    public static readonly EncryptionRecord None = new(EncryptionStage.Off);
+    /// <summary>The first byte. With this value, 0.7.0 has no public path in clear to a still older host.</summary>
+    private const byte Required = 2;
 
-    /// <summary>
-    /// The paths that 0.6.0 had in clear at an address that the operator has not chosen. Each stays in clear until its
-    /// tunnel has answered, so that an upgrade cuts none.
-    /// </summary>
-    public ValueArray<InheritedPath> Inherited { get; init; }
+    public static readonly EncryptionRecord None = new([]);
 
     public byte[] Encode()
     {
         WireWriter writer = new();
-        writer.Byte((byte)Stage);
+        writer.Byte(Required);
         if (!Inherited.IsEmpty)
         {
             writer.Varint((ulong)Inherited.Length);
@@ -48,14 +33,14 @@ public sealed record EncryptionRecord(EncryptionStage Stage)
     public static EncryptionRecord Decode(ReadOnlySpan<byte> bytes)
     {
         WireReader reader = new(bytes);
-        EncryptionStage stage = (EncryptionStage)reader.Byte();
+        reader.Byte();
         List<InheritedPath> inherited = [];
         for (int left = reader.AtEnd ? 0 : reader.Count(bytesEach: 21); left > 0; left--)
         {
             inherited.Add(new(reader.Node(), reader.Address()));
         }
 
-        return new(stage) { Inherited = [.. inherited] };
+        return new([.. inherited]);
     }
 }
 

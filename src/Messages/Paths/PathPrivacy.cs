@@ -6,11 +6,7 @@ namespace MeshNet.Messages;
 /// </summary>
 public sealed class PathPrivacy(MeshView view, HostPaths paths)
 {
-    private EncryptionStage? _stage;
     private bool? _needsTunnel;
-
-    public EncryptionStage Stage =>
-        _stage ??= view.Encryption.Values.Select(record => record.Stage).DefaultIfEmpty().Max();
 
     /// <summary>Some pair is tunnelled, or tests its tunnel, only for privacy.</summary>
     public bool NeedsTunnel => _needsTunnel ??= view.Nodes.Keys
@@ -22,13 +18,8 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
         (EncryptsAll(one, other) || HasForbiddenAddress(one, other)) && CanSwitch(one, other);
 
     /// <summary>The pair is in clear, and probes the tunnel that it is about to use.</summary>
-    public bool IsTested(NodeId one, NodeId other)
-    {
-        bool mayBe = KnowJoins(one, other)
-            ? AwaitsTunnel(one, other)
-            : Stage == EncryptionStage.Testing && IsPublic(one, other);
-        return mayBe && IsExposed(one, other) && CanSwitch(one, other);
-    }
+    public bool IsTested(NodeId one, NodeId other) =>
+        AwaitsTunnel(one, other) && IsExposed(one, other) && CanSwitch(one, other);
 
     /// <summary>The pair is in clear although a setting, or an address on its path, speaks against that.</summary>
     public bool IsExposed(NodeId one, NodeId other) =>
@@ -43,46 +34,25 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
 
     /// <summary>Routes lead to a host's advertised address, even where VXLAN takes another.</summary>
     public bool AllowsRoutes(NodeId one, NodeId other) =>
-        !KnowJoins(one, other) || IsTested(one, other) || AdvertisedEnds(one, other).All(Accepts);
-
-    /// <summary>False if one of them runs 0.6.0, which sends in clear between any private addresses.</summary>
-    public bool KnowJoins(NodeId one, NodeId other) => JoinedOver(one) is not null && JoinedOver(other) is not null;
+        IsTested(one, other) || AdvertisedEnds(one, other).All(Accepts);
 
     public ClearTextPolicy PolicyOf(NodeId host) => paths.RecordOf(host).ClearText;
 
-    /// <summary>What this host should publish as <see cref="EncryptionRecord.Inherited"/>.</summary>
-    /// <param name="joinedOver">This host's, which the view lacks at the first start after an upgrade.</param>
-    public ValueArray<InheritedPath> Inherit(ValueArray<IPNetwork> joinedOver) =>
+    /// <summary>What this host still needs of its <see cref="EncryptionRecord.Inherited"/>.</summary>
+    public ValueArray<InheritedPath> StillInherited() =>
     [
         .. from peer in view.Nodes.Keys
-           where peer != view.Self
-           from address in ClearAddressesTo(peer)
-           where !IsListed(new(view.Self, address, peer)) && !IsWithin(joinedOver, address)
+           from address in InheritedBy(view.Self, peer)
+           where !HasAnswered(view.Self, peer) && !Accepts(new(view.Self, address, peer))
            select new InheritedPath(peer, address),
     ];
 
     private static bool IsWithin(ValueArray<IPNetwork> subnets, IPAddress address) =>
         subnets.Items.Any(subnet => subnet.Contains(address));
 
-    /// <summary>
-    /// Nothing is added once both hosts are upgraded. Both must have an answer, because a host whose daemon is down
-    /// would not follow the switch.
-    /// </summary>
-    private IEnumerable<IPAddress> ClearAddressesTo(NodeId peer)
-    {
-        NodeId self = view.Self;
-        if (!KnowJoins(self, peer))
-        {
-            IEnumerable<PathEnd> ends = paths.IsPlain(self, peer) ? EndsOf(self, peer) : [];
-            return ends.Where(end => end.Host == self).Select(end => end.Address).Distinct();
-        }
-
-        bool hasAnswered =
-            paths.RecordOf(self).Tunnels.ContainsKey(peer) && paths.RecordOf(peer).Tunnels.ContainsKey(self);
-        return hasAnswered ? [] : InheritedBy(self, peer);
-    }
-
-    private ValueArray<IPNetwork>? JoinedOver(NodeId host) => view.Nodes.GetValueOrDefault(host)?.JoinedOver;
+    /// <summary>Both must have an answer, because a host whose daemon is down would not follow the switch.</summary>
+    private bool HasAnswered(NodeId one, NodeId other) =>
+        paths.RecordOf(one).Tunnels.ContainsKey(other) && paths.RecordOf(other).Tunnels.ContainsKey(one);
 
     private ImmutableArray<IPAddress> InheritedBy(NodeId host, NodeId peer) =>
         view.Encryption.TryGetValue(host, out EncryptionRecord? record)
@@ -96,18 +66,12 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
 
     private bool HasForbiddenAddress(NodeId one, NodeId other) => !EndsOf(one, other).All(Allows);
 
-    private bool IsPublic(NodeId one, NodeId other) => !EndsOf(one, other).All(IsPrivateOrListed);
+    private bool Allows(PathEnd end) => Accepts(end) || InheritedBy(end.Host, end.Peer).Contains(end.Address);
 
-    private bool Allows(PathEnd end) => KnowJoins(end.Host, end.Peer)
-        ? Accepts(end) || InheritedBy(end.Host, end.Peer).Contains(end.Address)
-        : Stage < EncryptionStage.Required || IsPrivateOrListed(end);
-
-    /// <summary>The operator has chosen the address, as far as its host tells.</summary>
-    private bool Accepts(PathEnd end) => JoinedOver(end.Host) is { } subnets
-        ? IsWithin(subnets, end.Address) || IsListed(end)
-        : IsPrivateOrListed(end);
-
-    private bool IsPrivateOrListed(PathEnd end) => LocalUnderlay.IsPrivate(end.Address) || IsListed(end);
+    /// <summary>The operator has chosen the address. Before a host's record arrives, any private one may be.</summary>
+    private bool Accepts(PathEnd end) => view.Nodes.TryGetValue(end.Host, out NodeRecord? host)
+        ? IsWithin(host.JoinedOver, end.Address) || IsListed(end)
+        : LocalUnderlay.IsPrivate(end.Address) || IsListed(end);
 
     private bool IsListed(PathEnd end) =>
         IsWithin(PolicyOf(end.Host).Trusted, end.Address) || IsWithin(PolicyOf(end.Peer).Trusted, end.Address);
@@ -123,7 +87,7 @@ public sealed class PathPrivacy(MeshView view, HostPaths paths)
         IEnumerable<PathEnd> ends = paths.RecordOf(host).Links
             .SelectMany(link => EndsOf(host, link.Key, link.Value))
             .Append(new(host, view.Nodes[host].Vtep, host));
-        return (Stage != EncryptionStage.Off || JoinedOver(host) is not null) && !ends.All(Accepts);
+        return !ends.All(Accepts);
     }
 
     /// <summary>Each end may have chosen other addresses, so both directions count.</summary>

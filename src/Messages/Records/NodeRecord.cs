@@ -7,22 +7,19 @@ namespace MeshNet.Messages;
 /// <param name="Version">The MeshNet version that it runs.</param>
 public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, string Version)
 {
+    /// <summary>Part of the format: 0.7.0 takes a host that writes a lower number for too old.</summary>
+    private const byte Revision = 7;
+
     /// <summary>The MAC of the interface that has <see cref="Vtep"/>; null where that is not Ethernet.</summary>
     public MacAddress? Mac { get; init; }
 
-    /// <summary>The writer's capabilities. Every version rewrites this record at startup, but leaves records that it does not know.</summary>
-    public ProtocolRevision Revision { get; init; } = ProtocolRevision.PortOwners;
-
-    /// <summary>The host runs a version before 0.6.0, so no container traffic is exchanged with it.</summary>
-    public bool IsTooOld => Revision < ProtocolRevision.PortOwners;
+    /// <summary>The host runs a version before 0.7.0, so no container traffic is exchanged with it.</summary>
+    public bool IsTooOld { get; private init; }
 
     public MeasuredMtus PathMtus { get; init; } = new(UnderlayMtu);
 
-    /// <summary>
-    /// The private subnets over which the operator joined this host, where its paths may be in clear (I12). Null if
-    /// 0.6.0 wrote the record.
-    /// </summary>
-    public ValueArray<IPNetwork>? JoinedOver { get; init; }
+    /// <summary>The private subnets over which it was joined, where its paths may be in clear (I12).</summary>
+    public ValueArray<IPNetwork> JoinedOver { get; init; } = [];
 
     public byte[] Encode()
     {
@@ -33,13 +30,9 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
         writer.Text(Version);
         writer.Boolean(Mac is not null);
         writer.Raw(Mac?.ToArray() ?? []);
-        writer.Byte((byte)Revision);
+        writer.Byte(Revision);
         PathMtus.Write(writer);
-        if (JoinedOver is { } subnets)
-        {
-            SubnetList.Write(writer, subnets);
-        }
-
+        SubnetList.Write(writer, JoinedOver);
         return writer.ToArray();
     }
 
@@ -47,24 +40,21 @@ public sealed record NodeRecord(string Name, IPAddress Vtep, int UnderlayMtu, st
     {
         WireReader reader = new(bytes);
         NodeRecord record = new(reader.Text(), reader.Address(), reader.Int32(), reader.Text());
+        MacAddress? mac = !reader.AtEnd && reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null;
+        if (!reader.AtEnd)
+        {
+            // The revision does not tell 0.6.0 from 0.7.0. Only the subnets at the end do.
+            reader.Byte();
+        }
+
         return record with
         {
-            Mac = !reader.AtEnd && reader.Boolean() ? new MacAddress(reader.Raw(MacAddress.Length)) : null,
-            Revision = reader.AtEnd ? ProtocolRevision.Unstated : (ProtocolRevision)reader.Byte(),
+            Mac = mac,
             PathMtus = reader.AtEnd ? record.PathMtus : MeasuredMtus.Read(ref reader),
-            JoinedOver = reader.AtEnd ? null : SubnetList.Read(ref reader),
+            IsTooOld = reader.AtEnd,
+            JoinedOver = reader.AtEnd ? [] : SubnetList.Read(ref reader),
         };
     }
-}
-
-/// <summary>A daemon's capabilities; each revision includes those before it.</summary>
-public enum ProtocolRevision : byte
-{
-    /// <summary>Version 0.1.0 writes none.</summary>
-    Unstated = 0,
-
-    /// <summary>Version 0.6.0, the oldest that shares a mesh with this one.</summary>
-    PortOwners = 7,
 }
 
 /// <summary>The header record of a log: tombstones up to <paramref name="Floor"/> are collected everywhere (R8).</summary>

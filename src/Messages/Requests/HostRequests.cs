@@ -29,9 +29,6 @@ public sealed record DescribeTunnel(TunnelRecord Tunnel) : IMeshRequest;
 /// <summary>What this host has found out about its paths. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribePaths(PathsRecord Paths) : IMeshRequest;
 
-/// <summary>This host's stage in the encryption of paths. Answer: <see cref="Acknowledged"/>.</summary>
-public sealed record DescribeEncryption(EncryptionStage Stage) : IMeshRequest;
-
 /// <summary>This host's <see cref="EncryptionRecord.Inherited"/>. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record DescribeInheritedPaths(ValueArray<InheritedPath> Paths) : IMeshRequest;
 

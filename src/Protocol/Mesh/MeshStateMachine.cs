@@ -207,28 +207,10 @@ public sealed class MeshStateMachine
         }
         else if (!_context.Replicas.HasLeft(Self))
         {
-            InheritPaths(record);
             _context.Journal.Put(RecordKey.Node, record.Encode());
         }
 
         Finish();
-    }
-
-    /// <summary>At the first start after an upgrade, lists the paths in clear before the record forbids them.</summary>
-    private void InheritPaths(NodeRecord record)
-    {
-        if (_context.Table.Nodes.GetValueOrDefault(Self) is not { JoinedOver: null }
-            || record.JoinedOver is not { } subnets)
-        {
-            return;
-        }
-
-        ValueArray<InheritedPath> paths = new HostPaths(View).Privacy.Inherit(subnets);
-        EncryptionRecord own = _requests.OwnEncryption;
-        if (paths != own.Inherited)
-        {
-            _context.Journal.Put(RecordKey.Encryption, (own with { Inherited = paths }).Encode());
-        }
     }
 
     /// <summary>Publishes this node's record again if it has changed.</summary>

@@ -19,9 +19,6 @@ internal sealed class RequestRouter(
     /// <inheritdoc cref="MeshStateMachine.StoreShortage"/>
     public string? StoreShortage { get; set; }
 
-    public EncryptionRecord OwnEncryption =>
-        context.Table.Encryption.GetValueOrDefault(context.Self, EncryptionRecord.None);
-
     public void Take(long request, IMeshRequest asked)
     {
         // These write nothing, so a host answers them in any phase.
@@ -177,8 +174,7 @@ internal sealed class RequestRouter(
             case CloseNetwork network: services.Networks.Close(request, network); break;
             case DescribeHostSubnets host: services.Subnets.Describe(request, host); break;
             case DescribeTunnel host: Publish(request, RecordKey.Tunnel, host.Tunnel.Encode()); break;
-            case DescribeEncryption host: Publish(request, OwnEncryption with { Stage = host.Stage }); break;
-            case DescribeInheritedPaths host: Publish(request, OwnEncryption with { Inherited = host.Paths }); break;
+            case DescribeInheritedPaths host: Publish(request, new EncryptionRecord(host.Paths)); break;
             case DescribePaths host: Publish(request, RecordKey.Paths, host.Paths.Encode()); break;
             case DescribeAttribute attribute: Publish(request, attribute); break;
             case ExportBridge bridge: services.Bridges.Export(request, bridge); break;

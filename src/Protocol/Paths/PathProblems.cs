@@ -8,7 +8,7 @@ public static class PathProblems
         Delay = TimeSpan.FromSeconds(15),
         MessageHasAdvice = true,
         Help = "The two hosts must use WireGuard, and neither a tunnel between them nor a relay works. Nothing is sent in clear instead. "
-            + "A host with a version before 0.6.0 has no path at all. See /usr/share/doc/meshnet/docs/guides/nat.md.",
+            + "A host with a version before 0.7.0 has no path at all. See /usr/share/doc/meshnet/docs/guides/nat.md.",
     };
 
     public static readonly ProblemType<string> PathMtuUnknown = new(

@@ -22,9 +22,7 @@ public static class PrivacyProblems
             from host in view.Nodes
             where host.Key != view.Self && view.Nodes.ContainsKey(view.Self) && privacy.IsExposed(view.Self, host.Key)
             let name = host.Value.Name
-            let reason = privacy.KnowJoins(view.Self, host.Key)
-                ? TunnelTest.Obstacle(view, view.Self, host.Key)
-                : "that host runs MeshNet 0.6.0, so upgrade it"
+            let reason = TunnelTest.Obstacle(view, view.Self, host.Key)
             select PathInClear.Raise(name, (host: name, reason));
     }
 }

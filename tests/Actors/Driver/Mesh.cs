@@ -33,8 +33,12 @@ internal sealed record Mesh
 
     public Mesh WithNode(int number, string? vtep = null, int mtu = 1500) => this with
     {
-        Nodes = Nodes.SetItem(Node(number), new($"node{number}", IPAddress.Parse(vtep ?? $"192.0.2.{number}"), mtu, "0.1")),
+        Nodes = Nodes.SetItem(Node(number), Host($"node{number}", IPAddress.Parse(vtep ?? $"192.0.2.{number}"), mtu)),
     };
+
+    /// <summary>A host that was joined over all its addresses, so that its paths are plain.</summary>
+    public static NodeRecord Host(string name, IPAddress address, int mtu = 1500) =>
+        new(name, address, mtu, "0.1") { JoinedOver = [IPNetwork.Parse("0.0.0.0/0"), IPNetwork.Parse("::/0")] };
 
     /// <summary>Every node has told the MAC of its underlay interface, which has the node's number.</summary>
     public Mesh WithMacs() => this with

@@ -76,7 +76,7 @@ public sealed class IngressActorTests : ActorTestKit, IIngressKernel
             AddWeb(host.Id, host == hosts[0] ? 'a' : 'b');
             _view = _view with
             {
-                Nodes = _view.Nodes.Add(host.Id, new("", host.Address.Address, 1500, "")),
+                Nodes = _view.Nodes.Add(host.Id, Driver.Mesh.Host("", host.Address.Address)),
                 Ingress = _view.Ingress.Add(host.Id, new([new PortRange("tcp", 80, 80)])),
             };
         }

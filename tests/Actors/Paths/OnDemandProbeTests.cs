@@ -208,7 +208,7 @@ public sealed class OnDemandProbeTests : ActorTestKit
     private void Publish(PathsRecord ofFirst)
     {
         ImmutableSortedDictionary<NodeId, NodeRecord> nodes =
-            new[] { First, Second }.ToImmutableSortedDictionary(host => host.Id, host => new NodeRecord("host", host.Address, 1500, "0.1"));
+            new[] { First, Second }.ToImmutableSortedDictionary(host => host.Id, host => Driver.Mesh.Host("host", host.Address));
         foreach ((NodeId self, IActorRef actor) in _wire.Nodes)
         {
             actor.Tell(new MeshView(1, self, nodes, ImmutableSortedDictionary<NetworkId, NetworkView>.Empty, ImmutableSortedDictionary<string, NetworkId>.Empty, [])

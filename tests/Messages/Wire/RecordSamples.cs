@@ -124,10 +124,7 @@ internal sealed record RecordSample(RecordKind Kind, byte[] Bytes, Func<byte[], 
             bytes => AdmissionRecord.Decode(bytes).Encode()),
         new(
             RecordKind.Encryption,
-            new EncryptionRecord(EncryptionStage.Required)
-            {
-                Inherited = [new(Samples.Bob, IPAddress.Parse("10.0.0.1"))],
-            }.Encode(),
+            new EncryptionRecord([new(Samples.Bob, IPAddress.Parse("10.0.0.1"))]).Encode(),
             bytes => EncryptionRecord.Decode(bytes).Encode()),
         new(
             RecordKind.VirtualIp,

@@ -294,7 +294,7 @@ internal sealed class NodeScript
                 .ToImmutableDictionary(actor => actor, actor => actor == typeof(DriverActor) ? Driver ?? self : self),
         },
         JoinCluster join => new MembershipEvent.JoinSucceeded(join.Contact, 2),
-        LeaveMesh or DescribeEncryption => Acknowledged.Instance,
+        LeaveMesh or DescribeInheritedPaths => Acknowledged.Instance,
         LeaveCluster => new MembershipEvent.LeaveAnnounced(),
         RemoveNodes remove => new NodesRemoved($"removed {string.Join(' ', remove.Nodes)}"),
         GetMembershipView => Members(),

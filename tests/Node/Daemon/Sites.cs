@@ -13,7 +13,7 @@ internal static class Sites
     public static readonly MeshView View = new(
         1,
         Home.Id,
-        Members.Members.ToImmutableSortedDictionary(host => host.Key, host => new NodeRecord(host.Value.Name, host.Value.Address.Address, 1500, "0.1")),
+        Members.Members.ToImmutableSortedDictionary(host => host.Key, host => RecordOf(host.Value)),
         ImmutableSortedDictionary<NetworkId, NetworkView>.Empty,
         ImmutableSortedDictionary<string, NetworkId>.Empty,
         [])
@@ -43,4 +43,7 @@ internal static class Sites
     }
 
     public static Member Host(uint id, string name, string address) => new(new(id), name, IPEndPoint.Parse(address), new(1, 0), id, MemberStatus.Alive);
+
+    private static NodeRecord RecordOf(Member host) =>
+        new(host.Name, host.Address.Address, 1500, "0.1") { JoinedOver = [IPNetwork.Parse("192.0.2.0/24")] };
 }

@@ -161,7 +161,10 @@ public sealed class TraceSearchTests
     }
 
     private static KeyValuePair<NodeId, NodeRecord> Node(NodeId id, string name) =>
-        new(id, new(name, IPAddress.Parse($"192.0.2.{id.Value}"), 1500, "1.0"));
+        new(id, new(name, IPAddress.Parse($"192.0.2.{id.Value}"), 1500, "1.0")
+        {
+            JoinedOver = [IPNetwork.Parse("192.0.2.0/24"), IPNetwork.Parse("10.9.0.0/24")],
+        });
 
     private static EndpointView Endpoint(int id, NodeId owner, string name, uint address, params string[] aliases) => new(
         new EndpointId((UInt128)id),

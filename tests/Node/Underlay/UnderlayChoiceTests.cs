@@ -114,7 +114,8 @@ public sealed class UnderlayChoiceTests
         UnderlayLink link = new(new IPEndPoint(s_last.Address, 7947), "eth0", 1500);
         Assert.Equal("192.0.2.10 eth0", link.Last.ToString());
         Assert.Equal("192.0.2.10 eth0 1400", link.Narrowed(new(1400)).Last.ToString());
-        Assert.Equal(link.Narrowed(new(1400)).Last, LastUnderlay.Parse("192.0.2.10 eth0 1400"));
+        Assert.Equal(
+            link.Narrowed(new(1400)).Last, LastUnderlay.Parse("192.0.2.10 eth0 1400")! with { JoinedOver = [] });
         Assert.Equal(1500, (link with { IsMtuGiven = true }).Narrowed(new(1400)).Mtu);
     }
 

@@ -279,7 +279,10 @@ public sealed class IngressServiceTests
     private static MeshView View(params EndpointView[] endpoints) => MeshViews.View(MeshViews.Network(1, "demo", "10.0.0.0/24", endpoints)) with
     {
         Nodes = new[] { Other, Third }.ToImmutableSortedDictionary(
-            node => node, node => new NodeRecord($"node{node.Value}", IPAddress.Parse($"192.0.2.{node.Value}"), 1500, "1")),
+            node => node, node => new NodeRecord($"node{node.Value}", IPAddress.Parse($"192.0.2.{node.Value}"), 1500, "1")
+            {
+                JoinedOver = [IPNetwork.Parse("192.0.2.0/24")],
+            }),
         Ingress = new[] { Other, Third }.ToImmutableSortedDictionary(node => node, _ => new IngressRecord([new("tcp", 80, 80)])),
     };
 

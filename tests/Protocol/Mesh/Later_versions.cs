@@ -65,7 +65,7 @@ public sealed class Later_versions
     }
 
     private static LogEntry NodeOfLater => new(
-        RecordKey.Node, new LogVersion(1, 1), [.. new NodeRecord("later", new([192, 168, 205, 99]), 1500, "2") { JoinedOver = [] }.Encode(), .. Appended]);
+        RecordKey.Node, new LogVersion(1, 1), [.. new NodeRecord("later", new([192, 168, 205, 99]), 1500, "2").Encode(), .. Appended]);
 
     private LogEntry NetworkOfLater => new(
         RecordKey.Network(_network),

@@ -150,7 +150,8 @@ internal sealed class StateMachineCluster
         SplitMix64 random = new((ulong)node.Value + ((ulong)epoch << 32));
         MeshStateMachine machine = new(node, epoch, _settings, random, _disks[node].Read, _secrets.GetValueOrDefault(node, FirstSecret), Now);
         _brains[node] = machine;
-        machine.Describe(new NodeRecord($"host{node.Value}", new([192, 168, 205, (byte)node.Value]), 1500, "1"), Now);
+        NodeRecord record = new($"host{node.Value}", new([192, 168, 205, (byte)node.Value]), 1500, "1");
+        machine.Describe(record with { JoinedOver = [IPNetwork.Parse("192.168.205.0/24")] }, Now);
         machine.SetPeers([.. Nodes.Where(other => reachesAll && other != node && !_forgotten.Contains((node, other)))], Now);
         Settle();
     }

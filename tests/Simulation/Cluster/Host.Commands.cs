@@ -187,11 +187,6 @@ internal sealed partial class Host
             return;
         }
 
-        if (failure is null && Index == 0 && _world.Options.IsLegacyMesh)
-        {
-            Parts!.Mesh.Tell(new DescribeEncryption(EncryptionStage.Off), Akka.Actor.ActorRefs.NoSender);
-        }
-
         if (failure is null && _replaces is { } former)
         {
             _replaces = null;

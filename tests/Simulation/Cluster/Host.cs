@@ -117,17 +117,16 @@ internal sealed partial class Host
     /// <summary>What it tells of itself.</summary>
     public NodeRecord Record => new(Name, Address.Address, 1500, Version) { JoinedOver = JoinedOver };
 
-    /// <summary>Null for a host of 0.6.0. In a world with sites, hosts join at public addresses.</summary>
-    public ValueArray<IPNetwork>? JoinedOver
+    /// <summary>In a world with sites, hosts join at public addresses.</summary>
+    public ValueArray<IPNetwork> JoinedOver => _world.Options switch
     {
-        get => field ?? _world.Options switch
-        {
-            { IsLegacyMesh: true } => (ValueArray<IPNetwork>?)null,
-            { Places.IsEmpty: true } => [IPNetwork.Parse("192.168.0.0/16")],
-            _ => [],
-        };
-        set;
-    }
+        { StartsInClear: true } when !IsUpgraded => [IPNetwork.Parse("0.0.0.0/0")],
+        { Places.IsEmpty: true } => [IPNetwork.Parse("192.168.0.0/16")],
+        _ => [],
+    };
+
+    /// <summary>Ends <see cref="WorldOptions.StartsInClear"/> for this host.</summary>
+    public bool IsUpgraded { get; set; }
 
     public bool IsUp => System is not null;
 

@@ -12,8 +12,8 @@ internal sealed record WorldOptions
     /// <summary>Where each host is; empty for a flat world, in which all reach each other.</summary>
     public ImmutableArray<Placement> Places { get; init; } = [];
 
-    /// <summary>The hosts run 0.6.0 in a mesh that 0.2.0 founded, so their public paths are in clear.</summary>
-    public bool IsLegacyMesh { get; init; }
+    /// <summary>All direct paths are in clear until the hosts are upgraded, as in a mesh that 0.2.0 founded.</summary>
+    public bool StartsInClear { get; init; }
 
     public MeshSettings Mesh { get; init; } = new()
     {

@@ -17,11 +17,7 @@ internal static class KernelChecks
         foreach (Host host in powered)
         {
             CheckLocalTargets(host);
-            if (!mesh.Procedure.IsLegacyMesh)
-            {
-                CheckPrivate(host);
-            }
-
+            CheckPrivate(host);
             foreach (Host peer in powered.Except(rebooted).Where(peer => peer != host))
             {
                 CheckPresharedKeys(host, peer);

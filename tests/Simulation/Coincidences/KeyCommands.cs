@@ -59,15 +59,6 @@ internal static class KeyCommands
         Lifetime = Lifetime.Eventual,
     };
 
-    /// <summary>This is the command's last step. The test of the tunnels before it changes no path.</summary>
-    public static readonly OperatorCommand Encrypt = new(
-        "encrypt",
-        mesh => mesh.Order(new DescribeEncryption(EncryptionStage.Required)),
-        (_, host) => new HostPaths(Stage.View(host)).Privacy.Stage == EncryptionStage.Required)
-    {
-        Check = (_, host) => KernelChecks.CheckPrivate(host),
-    };
-
     public static readonly OperatorCommand EncryptAllPaths = new(
         "encrypt-all-paths = on",
         OperatedMesh.Always(mesh => mesh.Reload(mesh.Author, settings => settings.EncryptsAll = true)),

@@ -23,7 +23,7 @@ internal sealed class OperatedMesh
     public OperatedMesh(Coincidence coincidence, Action<string>? trace)
     {
         _case = coincidence;
-        WorldOptions options = new() { Places = Layout(coincidence), IsLegacyMesh = Procedure.IsLegacyMesh };
+        WorldOptions options = new() { Places = Layout(coincidence) };
         options = options with { Mesh = options.Mesh with { FoundsWithLockout = !Procedure.IsLegacyMesh } };
         ulong seed = new SplitMix64(0).Child(coincidence.ToString()).NextUInt64();
         Stage = new(new World(seed, coincidence.Hosts, Broken.None, options, trace));
@@ -230,12 +230,11 @@ internal sealed class OperatedMesh
         }
     }
 
-    /// <summary>Without NAT the hosts share a private LAN, unless they need public paths to encrypt.</summary>
+    /// <summary>Without NAT the hosts share a private LAN.</summary>
     private static ImmutableArray<Placement> Layout(Coincidence coincidence) => coincidence switch
     {
         { Procedure.LosesServer: true } => [Open, Cone(1), Symmetric(2), Cone(1), Cone(3)],
         { HasNat: true } => [Open, Cone(1), Symmetric(2), Open, Cone(3)],
-        { Procedure.IsLegacyMesh: true } => [Open, Open, Open, Open, Open],
         _ => [],
     };
 

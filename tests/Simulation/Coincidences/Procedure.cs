@@ -14,7 +14,7 @@ internal sealed record Procedure(string Name, params OperatorCommand[] Commands)
     /// <summary>Both ends of a path must act, so packets may be lost until both have heard.</summary>
     public bool ChangesPaths { get; init; }
 
-    /// <summary>The mesh is as 0.2.0 founded it: its token is its key, and public paths are in clear.</summary>
+    /// <summary>The mesh is as 0.2.0 founded it: its token is its key.</summary>
     public bool IsLegacyMesh { get; init; }
 }
 

@@ -25,7 +25,7 @@ internal static class Procedures
             ]),
         new("egress", EgressCommands.ExitOn, EgressCommands.EgressNetwork, EgressCommands.EgressRun),
         new("egress-off", EgressCommands.ExitOff),
-        new("upgrade", TokenUpgrade, Encrypt) { IsLegacyMesh = true, ChangesPaths = true },
+        new("upgrade", TokenUpgrade) { IsLegacyMesh = true },
         new("settings", IngressOff, RelayOff, EncryptAllPaths, RotateTunnel) { ChangesPaths = true },
     ];
 }

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using MeshNet.Actors.Gossip;
 using MeshNet.Protocol.Paths;
 using MeshNet.Simulation.Adapters;
 using MeshNet.Simulation.Checks;
@@ -56,15 +58,16 @@ internal static class PrivatePaths
     /// <summary>The mesh is one that 0.2.0 founded, so its public paths are in clear too.</summary>
     public static void Upgrade(int nodes, ulong seed, TextWriter output)
     {
-        World world = new(seed, nodes, Broken.None, new() { Places = Places(nodes), IsLegacyMesh = true });
+        World world = new(seed, nodes, Broken.None, new() { Places = Places(nodes), StartsInClear = true });
         NatMesh mesh = new(new Stage(world));
         (Host walled, HostNetwork neighbour) = (mesh.Hosts[2], mesh.Hosts[1].Network);
         CloseWireGuardOnLan(mesh, true);
 
-        // Two hosts start at once, so that each takes the other for one of 0.6.0.
         Flows flows = mesh.NewFlows();
         foreach (Host[] hosts in mesh.Hosts.Reverse().Chunk(2))
         {
+            Array.ForEach(hosts, Inherit);
+            flows.Run(200, Step);
             Array.ForEach(hosts, Restart);
             flows.Run(15_000, Step);
         }
@@ -90,9 +93,24 @@ internal static class PrivatePaths
         static void Restart(Host host)
         {
             host.Crash();
-            host.JoinedOver = [];
             host.Start();
         }
+    }
+
+    /// <summary>Publishes what 0.7.0 does at its first start: the paths in clear, and then the node record.</summary>
+    private static void Inherit(Host host)
+    {
+        MeshView view = Stage.View(host);
+        HostPaths paths = new(view);
+        IEnumerable<InheritedPath> clear =
+            from peer in view.Nodes.Keys
+            where peer != host.Id && paths.IsPlain(host.Id, peer)
+            from own in new[] { paths.LinkBetween(host.Id, peer)?.Local, paths.AddressOf(host.Id, peer) }
+            where own is not null
+            select new InheritedPath(peer, own);
+        host.IsUpgraded = true;
+        host.Parts!.Mesh.Tell(new DescribeInheritedPaths([.. clear.Distinct()]), ActorRefs.NoSender);
+        host.Parts.Mesh.Tell(new DescribeHost(host.Record), ActorRefs.NoSender);
     }
 
     private static ImmutableArray<Placement> Places(int nodes) =>

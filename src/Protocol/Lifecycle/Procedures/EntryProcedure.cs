@@ -56,10 +56,10 @@ public sealed class EntryProcedure(
         }
     }
 
-    /// <summary>The mesh exists as soon as the actors respond.</summary>
+    /// <summary>The mesh exists as soon as the actors respond. It inherits no path in clear.</summary>
     private IEnumerable<HostStep> Found()
     {
-        yield return new HostStep.AskMesh(new DescribeEncryption(EncryptionStage.Required), times.Answer);
+        yield return new HostStep.AskMesh(new DescribeInheritedPaths([]), times.Answer);
         yield return new HostStep.ReadStanding(TimeSpan.Zero);
     }
 
