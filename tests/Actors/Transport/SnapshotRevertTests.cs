@@ -56,24 +56,6 @@ public sealed class SnapshotRevertTests : ThreadedTestKit
         Assert.Equal(PacketHeader.Read(packet).Counter + 1, PacketHeader.Read(Send(sender, new ProbeNack(1))).Counter);
     }
 
-    [Fact]
-    public void The_counter_nonce_of_a_joiner_of_the_last_release_is_read_and_not_copied()
-    {
-        Host host = Start(1);
-        byte[] plain = MessageCodec.Encode(new ProbeNack(0));
-        byte[] header = new byte[PacketHeader.Length];
-        (byte[] body, byte[] tag) = (new byte[plain.Length], new byte[16]);
-        ClusterKeys keys = new(new ClusterId(9), Secret);
-        new PacketHeader(PacketKind.Datagram, ClusterKeys.Generation, keys.Tag, new NodeId(3), StartNonce: 3, Counter: 0).Write(header);
-        using System.Security.Cryptography.AesGcm cipher = keys.Cipher(new NodeId(3), 3, PacketKind.Datagram);
-        cipher.Encrypt(new byte[12], plain, body, tag, header);
-
-        Deliver(host, [.. header, .. body, .. tag]);
-
-        ExpectMsg<Received>();
-        Assert.Equal(PacketHeader.SyntheticVersion, Send(host, new ProbeNack(0))[0]);
-    }
-
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);

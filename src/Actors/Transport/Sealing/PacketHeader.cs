@@ -19,13 +19,13 @@ namespace MeshNet.Actors.Transport.Sealing;
 public readonly record struct PacketHeader(
     PacketKind Kind, byte KeyGeneration, uint ClusterTag, NodeId Sender, ulong StartNonce, ulong Counter)
 {
-    /// <summary>The counter is the nonce. A host of 0.6.0 sends this while it joins, or is alone.</summary>
+    /// <summary>The first byte of a reject.</summary>
     public const byte Version = 1;
 
-    /// <summary>The same format with a synthetic nonce after the authentication tag: see <see cref="PacketSealer"/>.</summary>
+    /// <summary>That of all other packets, which end with a synthetic nonce: see <see cref="PacketSealer"/>.</summary>
     public const byte SyntheticVersion = 2;
 
-    /// <summary>A lower counter would make a host of 0.6.0 give up <see cref="SyntheticVersion"/>.</summary>
+    /// <summary>Part of the format: every start counts from here.</summary>
     public const ulong FirstCounter = 1UL << 63;
 
     public const int Length = 39;

@@ -51,7 +51,7 @@ public sealed class PacketOpener : IDisposable
         }
 
         AesGcm cipher = sender.Cipher ?? _senders.NewCipher(sender);
-        if (!TryDecrypt(cipher, header.Counter, packet, out byte[] plain))
+        if (!TryDecrypt(cipher, packet, out byte[] plain))
         {
             if (sender.Cipher is null)
             {
@@ -83,12 +83,12 @@ public sealed class PacketOpener : IDisposable
 
     private DropReason? Inspect(PacketKind kind, ReadOnlySpan<byte> packet)
     {
-        if (packet.IsEmpty || packet.Length < Overhead(packet))
+        if (packet.Length < SealFormat.Overhead)
         {
             return DropReason.Truncated;
         }
 
-        if (packet[0] is not (PacketHeader.Version or PacketHeader.SyntheticVersion))
+        if (packet[0] != PacketHeader.SyntheticVersion)
         {
             return DropReason.UnknownVersion;
         }
@@ -106,22 +106,10 @@ public sealed class PacketOpener : IDisposable
         return packet[2] == ClusterKeys.Generation ? null : DropReason.UnknownKey;
     }
 
-    private static int Overhead(ReadOnlySpan<byte> packet) =>
-        packet[0] == PacketHeader.SyntheticVersion ? PacketSealer.SealedLength(0) : SealFormat.Overhead;
-
-    private static bool TryDecrypt(AesGcm cipher, ulong counter, ReadOnlySpan<byte> packet, out byte[] plain)
+    private static bool TryDecrypt(AesGcm cipher, ReadOnlySpan<byte> packet, out byte[] plain)
     {
-        int length = packet.Length - Overhead(packet);
-        Span<byte> nonce = stackalloc byte[SealFormat.NonceLength];
-        if (packet[0] == PacketHeader.SyntheticVersion)
-        {
-            packet[^SealFormat.NonceLength..].CopyTo(nonce);
-        }
-        else
-        {
-            SealFormat.WriteNonce(nonce, counter);
-        }
-
+        int length = packet.Length - SealFormat.Overhead;
+        ReadOnlySpan<byte> nonce = packet[^SealFormat.NonceLength..];
         plain = new byte[length];
         try
         {

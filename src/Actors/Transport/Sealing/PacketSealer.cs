@@ -20,7 +20,7 @@ public sealed class PacketSealer(ClusterKeys keys, NodeId self, ulong startNonce
     private readonly Lane _streams = new(PacketKind.Stream, keys.Cipher(self, startNonce, PacketKind.Stream));
 
     /// <summary>The encrypted length of a message of this size.</summary>
-    public static int SealedLength(int plainLength) => plainLength + SealFormat.Overhead + SealFormat.NonceLength;
+    public static int SealedLength(int plainLength) => plainLength + SealFormat.Overhead;
 
     public byte[] Seal(PacketKind kind, ReadOnlySpan<byte> plain)
     {
