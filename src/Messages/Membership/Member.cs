@@ -21,9 +21,6 @@ public sealed record Member(
     /// <summary>It is behind NAT or a firewall, so its address may be of no use to others, and may be another member's too.</summary>
     public bool IsOutboundOnly => Reach is { Inbound: not Inbound.Open };
 
-    /// <summary>Its heartbeats, and its answers to those of others, stand in for probes. Not so in 0.6.0.</summary>
-    public bool UsesHeartbeats { get; init; }
-
     /// <summary>It has said that its records are not to be trusted (R9), so its containers count as dead.</summary>
     public bool IsQuarantined { get; init; }
 
@@ -35,8 +32,7 @@ public sealed record Member(
         Status == MemberStatus.Alive && Name == silent.Name && Address.Equals(silent.Address);
 
     /// <summary>It sends heartbeats to this relay, and each of the two probes the other when one is late.</summary>
-    public bool IsWatchedBy(Member relay) =>
-        UsesHeartbeats && relay.UsesHeartbeats && IsOutboundOnly && Reach!.Relays.Contains(relay.Id);
+    public bool IsWatchedBy(Member relay) => IsOutboundOnly && Reach!.Relays.Contains(relay.Id);
 
     /// <summary>All its relays are alive and watch it, so it needs no routine probes and no anti-entropy.</summary>
     public bool IsWatched(Func<NodeId, Member?> find) =>

@@ -12,6 +12,9 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
     /// <summary>The minimum size: length, id, flags, name, IPv4 address, port, incarnation, nonce.</summary>
     public const int WireBytesMin = 1 + 16 + 1 + 1 + 5 + 1 + 2 + 8;
 
+    /// <summary>Part of the format: 0.7.0 lets heartbeats stand in for probes only if a claim says so.</summary>
+    private const bool UsesHeartbeats = true;
+
     private const byte StatusMask = 0x0F;
     private const byte QuarantinedFlag = 0x20;
     private const byte AccuserFlag = 0x40;
@@ -49,7 +52,7 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         if (Member.Reach is { } reach)
         {
             reach.Write(claim);
-            claim.Boolean(Member.UsesHeartbeats);
+            claim.Boolean(UsesHeartbeats);
         }
 
         Member.Later.Write(claim);
@@ -73,13 +76,12 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         // Earlier versions omit these fields.
         ulong admin = reader.AtEnd ? 0 : reader.UInt64();
         Reach? reach = reader.AtEnd ? null : Reach.Read(ref reader);
-        bool usesHeartbeats = !reader.AtEnd && reader.Boolean();
+        _ = !reader.AtEnd && reader.Boolean();
         LaterFields later = LaterFields.Read(ref reader, Member.LaterBytesMax);
         Member member = new(id, name, address, incarnation, nonce, status)
         {
             Admin = new((uint)(admin >> 32), (uint)admin),
             Reach = reach,
-            UsesHeartbeats = usesHeartbeats,
             IsQuarantined = (flags & QuarantinedFlag) != 0,
             Later = later,
         };

@@ -15,7 +15,6 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
         identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive)
     {
         Reach = Reach.Open,
-        UsesHeartbeats = true,
     });
 
     public Lag Lag { get; } = new();

@@ -13,7 +13,6 @@ internal static class Samples
             {
                 Admin = new(8, 9),
                 Reach = new(Inbound.Translated, [Bob]),
-                UsesHeartbeats = true,
             },
             accuser,
             remembered);

@@ -82,7 +82,7 @@ public sealed class LaterVersionTests
     public void A_claim_of_the_version_before_says_nothing_of_an_admin_system()
     {
         WireWriter claim = new();
-        Member earlier = Samples.Claim().Member with { Reach = null, UsesHeartbeats = false };
+        Member earlier = Samples.Claim().Member with { Reach = null };
         new MemberClaim(earlier).Write(claim);
         WireWriter message = new();
         message.Byte((byte)WireType.JoinRequest);

@@ -46,20 +46,13 @@ public sealed class HeartbeatTests
     }
 
     [Theory]
-    [InlineData(true, true, MemberStatus.Alive, true)]
-    [InlineData(false, true, MemberStatus.Alive, false)]
-    [InlineData(true, false, MemberStatus.Alive, false)]
-    [InlineData(true, true, MemberStatus.Suspect, false)]
-    public void A_host_is_watched_only_while_it_and_all_its_relays_use_heartbeats_and_are_alive(
-        bool hostUses, bool relayUses, MemberStatus relayStatus, bool isWatched)
+    [InlineData(MemberStatus.Alive, true)]
+    [InlineData(MemberStatus.Suspect, false)]
+    public void A_host_is_watched_only_while_all_its_relays_are_alive(MemberStatus relayStatus, bool isWatched)
     {
         Member first = Relay.View.Members[Relay.Id];
-        Member second = first with { Id = new(99), UsesHeartbeats = relayUses, Status = relayStatus };
-        Member home = Home.View.Members[Home.Id] with
-        {
-            Reach = new(Inbound.Translated, [first.Id, second.Id]),
-            UsesHeartbeats = hostUses,
-        };
+        Member second = first with { Id = new(99), Status = relayStatus };
+        Member home = Home.View.Members[Home.Id] with { Reach = new(Inbound.Translated, [first.Id, second.Id]) };
 
         Assert.Equal(isWatched, home.IsWatched(id => id == first.Id ? first : second));
     }
