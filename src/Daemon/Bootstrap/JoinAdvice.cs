@@ -26,7 +26,7 @@ internal static class JoinAdvice
     public static IEnumerable<string> Notes(MembershipView members, MeshView view, IPAddress? seenAs)
     {
         Member self = Self(members);
-        Member[] open = [.. members.Members.Values.Where(member => member.Status != MemberStatus.Left && member.Reach is { Inbound: Inbound.Open })];
+        Member[] open = [.. members.Members.Values.Where(member => member.Status != MemberStatus.Left && !member.IsOutboundOnly)];
         if (open.FirstOrDefault(member => member.Address.AddressFamily != self.Address.AddressFamily) is { } other)
         {
             yield return $"this host uses {JoinFailure.Family(self.Address)} and the mesh {JoinFailure.Family(other.Address)}: its traffic goes through WireGuard, "
@@ -67,7 +67,7 @@ internal static class JoinAdvice
 
     private static Member Self(MembershipView members) => members.Members[members.Self];
 
-    private static IEnumerable<Member> Relays(MembershipView members) => (Self(members).Reach?.Relays ?? []).Select(members.Members.GetValueOrDefault).OfType<Member>();
+    private static IEnumerable<Member> Relays(MembershipView members) => Self(members).Reach.Relays.Select(members.Members.GetValueOrDefault).OfType<Member>();
 
-    private static string Barrier(Member host) => host.Reach?.Inbound == Inbound.Filtered ? "a firewall" : "NAT";
+    private static string Barrier(Member host) => host.Reach.Inbound == Inbound.Filtered ? "a firewall" : "NAT";
 }

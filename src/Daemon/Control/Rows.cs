@@ -27,7 +27,7 @@ public static class Rows
             epoch.Voters.Contains(member.Id) && !IsRemoved(member.Id, members, epoch))
         {
             LastSeenSecondsAgo = (long?)lastSeen(member.Id)?.TotalSeconds,
-            Inbound = member.Reach?.Inbound.ToString().ToLowerInvariant() ?? "",
+            Inbound = member.Reach.Inbound.ToString().ToLowerInvariant(),
             NarrowMtu = narrow.GetValueOrDefault(member.Id),
             BeingRemoved = epoch.Undecided.Contains(member.Id),
             Drain = DrainStatus.WordOf(view.DrainOf(member.Id)),

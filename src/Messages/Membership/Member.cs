@@ -15,11 +15,11 @@ public sealed record Member(
     /// <summary>The admin cluster that the member belongs to.</summary>
     public AdminPosition Admin { get; init; }
 
-    /// <summary>How gossip reaches it; null for a version without NAT traversal.</summary>
-    public Reach? Reach { get; init; }
+    /// <summary>How gossip reaches it.</summary>
+    public Reach Reach { get; init; } = Reach.Open;
 
     /// <summary>It is behind NAT or a firewall, so its address may be of no use to others, and may be another member's too.</summary>
-    public bool IsOutboundOnly => Reach is { Inbound: not Inbound.Open };
+    public bool IsOutboundOnly => Reach.Inbound != Inbound.Open;
 
     /// <summary>It has said that its records are not to be trusted (R9), so its containers count as dead.</summary>
     public bool IsQuarantined { get; init; }
@@ -32,7 +32,7 @@ public sealed record Member(
         Status == MemberStatus.Alive && Name == silent.Name && Address.Equals(silent.Address);
 
     /// <summary>It sends heartbeats to this relay, and each of the two probes the other when one is late.</summary>
-    public bool IsWatchedBy(Member relay) => IsOutboundOnly && Reach!.Relays.Contains(relay.Id);
+    public bool IsWatchedBy(Member relay) => IsOutboundOnly && Reach.Relays.Contains(relay.Id);
 
     /// <summary>All its relays are alive and watch it, so it needs no routine probes and no anti-entropy.</summary>
     public bool IsWatched(Func<NodeId, Member?> find) =>

@@ -49,12 +49,8 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         }
 
         claim.UInt64(((ulong)Member.Admin.Start << 32) | Member.Admin.Partition);
-        if (Member.Reach is { } reach)
-        {
-            reach.Write(claim);
-            claim.Boolean(UsesHeartbeats);
-        }
-
+        Member.Reach.Write(claim);
+        claim.Boolean(UsesHeartbeats);
         Member.Later.Write(claim);
         writer.Bytes(claim.Written);
     }
@@ -73,9 +69,12 @@ public sealed record MemberClaim(Member Member, NodeId Accuser = default, bool R
         NodeId accuser = (flags & AccuserFlag) != 0 ? reader.Node() : default;
         MemberStatus status = (MemberStatus)(flags & StatusMask);
 
-        // Earlier versions omit these fields.
-        ulong admin = reader.AtEnd ? 0 : reader.UInt64();
-        Reach? reach = reader.AtEnd ? null : Reach.Read(ref reader);
+        ulong admin = reader.UInt64();
+
+        // 0.7.0 ends here for a member that it remembers from a version without NAT traversal.
+        Reach reach = reader.AtEnd ? Reach.Open : Reach.Read(ref reader);
+
+        // The flag for heartbeats, which a host that is too old omits.
         _ = !reader.AtEnd && reader.Boolean();
         LaterFields later = LaterFields.Read(ref reader, Member.LaterBytesMax);
         Member member = new(id, name, address, incarnation, nonce, status)

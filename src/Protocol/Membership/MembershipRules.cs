@@ -190,7 +190,7 @@ internal sealed class MembershipRules(SwimContext context, Broadcaster broadcast
         context.Table.Put(adopted.Member, remembered: false, context.Now);
         if (former.Incarnation.Epoch != member.Incarnation.Epoch
             || !former.Address.Equals(member.Address)
-            || former.Reach?.Inbound != member.Reach?.Inbound
+            || former.Reach.Inbound != member.Reach.Inbound
             || (member.Status == MemberStatus.Left) != (former.Status == MemberStatus.Left))
         {
             context.Remember(RememberedPeer.Of(member));

@@ -207,7 +207,7 @@ internal sealed class Prober(SwimContext context, Broadcaster broadcaster, Membe
 
         foreach (Member host in table.OutboundOnly.Where(host => host.IsWatchedBy(relay)))
         {
-            Member next = host.Reach!.Relays.Where(id => !IsInDoubt(id)).Select(table.Find).FirstOrDefault() ?? host;
+            Member next = host.Reach.Relays.Where(id => !IsInDoubt(id)).Select(table.Find).FirstOrDefault() ?? host;
             if (next.Id != table.Self.Id)
             {
                 ProbeOutOfTurn(next);

@@ -16,8 +16,8 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
         Removed = 2,
     }
 
-    /// <summary>Null for a member of a version without NAT traversal, and in a row that such a version wrote.</summary>
-    public Inbound? Inbound { get; init; }
+    /// <summary>Open if the stored row ends before it.</summary>
+    public Inbound Inbound { get; init; }
 
     public static RememberedPeer Of(Member member) => new(
         member.Id,
@@ -27,13 +27,13 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
         member.StartNonce,
         member.Status == MemberStatus.Left ? Standing.Left : Standing.Member)
     {
-        Inbound = member.Reach?.Inbound,
+        Inbound = member.Reach.Inbound,
     };
 
     public Member ToMember() =>
         new(Id, Name, Address, new Incarnation(Epoch, 0), StartNonce, State == Standing.Left ? MemberStatus.Left : MemberStatus.Dead)
         {
-            Reach = Inbound is { } inbound ? new(inbound, []) : null,
+            Reach = new(Inbound, []),
         };
 
     public StoreWrite ToRow()
@@ -47,7 +47,7 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
         writer.SocketAddress(Address);
         writer.Varint(Epoch);
         writer.UInt64(StartNonce);
-        writer.Raw(Inbound is { } inbound ? [(byte)inbound] : []);
+        writer.Byte((byte)Inbound);
         return new StoreWrite(Bucket, key, writer.ToArray());
     }
 
@@ -71,7 +71,7 @@ public sealed record RememberedPeer(NodeId Id, string Name, IPEndPoint Address, 
             reader.UInt64(),
             state <= Standing.Removed ? state : throw new WireFormatException($"a remembered peer has the unknown state {(byte)state}"))
         {
-            Inbound = reader.AtEnd ? null : (Inbound)reader.Byte(),
+            Inbound = reader.AtEnd ? Inbound.Open : (Inbound)reader.Byte(),
         };
     }
 }

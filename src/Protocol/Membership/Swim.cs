@@ -465,7 +465,7 @@ public sealed class Swim
             else if (peer.Id == _context.Identity.Id)
             {
                 _former = peer;
-                _context.Table.Put(_context.Table.Self with { Reach = new(peer.Inbound ?? Inbound.Open, []) }, remembered: false, TimeSpan.Zero);
+                _context.Table.Put(_context.Table.Self with { Reach = new(peer.Inbound, []) }, remembered: false, TimeSpan.Zero);
             }
             else
             {

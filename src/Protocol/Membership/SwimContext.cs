@@ -12,10 +12,7 @@ internal sealed class SwimContext(SwimOptions options, SwimIdentity identity, IR
     public IRandomSource Random => random;
 
     public MemberTable Table { get; } = new(new Member(
-        identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive)
-    {
-        Reach = Reach.Open,
-    });
+        identity.Id, identity.Name, identity.Address, new Incarnation(identity.StartEpoch, 0), identity.StartNonce, MemberStatus.Alive));
 
     public Lag Lag { get; } = new();
 

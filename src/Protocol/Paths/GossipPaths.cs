@@ -82,7 +82,7 @@ public sealed class GossipPaths
                 _links.Moved();
             }
 
-            _context.Inbound = !_hasMembers && self.IsOutboundOnly ? self.Reach!.Inbound : _context.Inbound;
+            _context.Inbound = !_hasMembers && self.IsOutboundOnly ? self.Reach.Inbound : _context.Inbound;
         }
 
         foreach (NodeId removed in view.Members.Count < _context.Members.Count ? _context.Members.Keys.Where(id => !view.Members.ContainsKey(id)) : [])
@@ -204,7 +204,7 @@ public sealed class GossipPaths
             return !_context.IsOpen;
         }
 
-        if (_context.IsOpen && member.Reach is { Inbound: Inbound.Open } && now >= _nextHint && !_context.OtherAddressesOf(from).Contains(source.Address))
+        if (_context.IsOpen && !member.IsOutboundOnly && now >= _nextHint && !_context.OtherAddressesOf(from).Contains(source.Address))
         {
             _nextHint = now + HintInterval;
             _context.Send(source, new LinkAck(LinkAck.Hint, Self.Address, source, _context.Inbound));

@@ -29,11 +29,6 @@ internal sealed class GossipRouter(LinkContext context, LinkProbes links, int pe
             return Find(_inbound, to, LinkLife) ?? Find(_returns, to, ReturnLife);
         }
 
-        if (member.Reach is null)
-        {
-            return null;
-        }
-
         IPEndPoint? link = links.HopTo(to.Id);
         if (context.IsOpen && !member.IsOutboundOnly)
         {
@@ -48,7 +43,7 @@ internal sealed class GossipRouter(LinkContext context, LinkProbes links, int pe
     /// <param name="member">Null for any.</param>
     public IPEndPoint? RelayTo(Member? member)
     {
-        Member[] theirs = [.. (member?.Reach?.Relays ?? []).Where(id => id != context.Self.Id).Select(id => context.Members.GetValueOrDefault(id)).OfType<Member>()];
+        Member[] theirs = [.. (member?.Reach.Relays ?? []).Where(id => id != context.Self.Id).Select(id => context.Members.GetValueOrDefault(id)).OfType<Member>()];
         IPEndPoint[] hops = context.IsOpen
             ? [.. Living(theirs).Select(relay => links.HopTo(relay.Id) ?? relay.Address)]
             : [.. theirs.Select(relay => links.HopTo(relay.Id)).OfType<IPEndPoint>()];

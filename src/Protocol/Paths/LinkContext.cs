@@ -33,7 +33,7 @@ internal sealed class LinkContext(ProbeContext probes, GossipPeer self, LocalUnd
     public ulong RootHash { get; set; }
 
     /// <summary>The other members that answer link probes.</summary>
-    public IEnumerable<Member> Peers => Members.Values.Where(member => member is { Reach: not null, Status: not MemberStatus.Left } && member.Id != Self.Id);
+    public IEnumerable<Member> Peers => Members.Values.Where(member => member.Status != MemberStatus.Left && member.Id != Self.Id);
 
     public bool IsOwn(IPAddress address) => address.Equals(Self.Address.Address) || Underlay.Has(address);
 

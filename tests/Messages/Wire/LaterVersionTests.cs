@@ -78,19 +78,23 @@ public sealed class LaterVersionTests
         Assert.NotEqual(Samples.Claim(MemberStatus.Dead).Member, member);
     }
 
-    [Fact]
-    public void A_claim_of_the_version_before_says_nothing_of_an_admin_system()
+    /// <summary>An open member's claim ends with two bytes of reach, and the flag for heartbeats.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_claim_without_its_last_fields_is_of_an_open_member(int missing)
     {
         WireWriter claim = new();
-        Member earlier = Samples.Claim().Member with { Reach = null };
-        new MemberClaim(earlier).Write(claim);
+        Member open = Samples.Claim().Member with { Reach = Reach.Open };
+        new MemberClaim(open).Write(claim);
         WireWriter message = new();
         message.Byte((byte)WireType.JoinRequest);
-        message.Bytes(claim.Written[1..^sizeof(ulong)]);
+        message.Bytes(claim.Written[1..^missing]);
 
         JoinRequest request = Assert.IsType<JoinRequest>(MessageCodec.Decode(message.Written));
 
-        Assert.Equal(earlier with { Admin = AdminPosition.None }, request.Joiner.Member);
+        Assert.Equal([0, 0, 1], claim.Written[^3..].ToArray());
+        Assert.Equal(open, request.Joiner.Member);
     }
 
     [Fact]

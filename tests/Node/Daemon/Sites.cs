@@ -3,7 +3,7 @@ namespace MeshNet.Node.Tests.Daemon;
 /// <summary>This host at home behind NAT, with a neighbour, an open host in a cloud, and a host in an office that has this host's address.</summary>
 internal static class Sites
 {
-    public static readonly Member Cloud = Host(2, "cloud", "198.51.100.2:7947") with { Reach = Reach.Open };
+    public static readonly Member Cloud = Host(2, "cloud", "198.51.100.2:7947");
     public static readonly Member Home = Host(1, "self", FakeEdges.Own.ToString()) with { Reach = new(Inbound.Translated, [Cloud.Id]) };
     public static readonly Member Office = Home with { Id = new(UInt128.MaxValue / 3), Name = "office" };
     public static readonly Member Neighbour = Host(4, "neighbour", "192.0.2.11:7947") with { Reach = Home.Reach };

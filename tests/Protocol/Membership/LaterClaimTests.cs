@@ -12,7 +12,7 @@ public sealed class LaterClaimTests
         SwimCluster cluster = SwimCluster.Formed(21, 5);
         IPEndPoint address = IPEndPoint.Parse("10.9.9.9:7947");
         WireWriter claim = new();
-        new MemberClaim(new Member(Later, "later", address, new Incarnation(1, 0), 5, MemberStatus.Alive) { Reach = Reach.Open }).Write(claim);
+        new MemberClaim(new Member(Later, "later", address, new Incarnation(1, 0), 5, MemberStatus.Alive)).Write(claim);
         WireWriter news = new();
         news.Byte((byte)WireType.MemberNews);
         news.Varint(1);

@@ -16,10 +16,20 @@ public sealed class RememberedPeerTests
     }
 
     [Fact]
+    public void A_row_from_before_nat_traversal_is_of_an_open_member()
+    {
+        StoreWrite row = (Peer with { Inbound = Inbound.Translated }).ToRow();
+
+        Assert.Equal(Inbound.Translated, RememberedPeer.FromRow(row.Key, row.Value).Inbound);
+        Assert.Equal(Reach.Open, RememberedPeer.FromRow(row.Key, row.Value.AsSpan(..^1)).ToMember().Reach);
+    }
+
+    /// <summary>The last byte is optional.</summary>
+    [Fact]
     public void A_damaged_row_is_refused_at_every_length()
     {
         StoreWrite row = Peer.ToRow();
-        for (int length = 0; length < row.Value!.Length; length++)
+        for (int length = 0; length < row.Value!.Length - 1; length++)
         {
             int cut = length;
             Assert.Throws<WireFormatException>(() => RememberedPeer.FromRow(row.Key, row.Value.AsSpan(0, cut)));

@@ -50,8 +50,8 @@ internal static class Report
         PathsStatus paths = BestPaths.StatusOf(host);
         foreach (Member member in world.Underlay.Sites.Count == 0 ? [] : members.Members.Values)
         {
-            string relays = string.Join(' ', (member.Reach?.Relays ?? []).Select(relay => members.Members.GetValueOrDefault(relay)?.Name));
-            text.AppendLine($"  member {member.Name} {member.Address} {member.Status} {member.Reach?.Inbound} [{relays}] {paths.Peers.GetValueOrDefault(member.Id)}");
+            string relays = string.Join(' ', member.Reach.Relays.Select(relay => members.Members.GetValueOrDefault(relay)?.Name));
+            text.AppendLine($"  member {member.Name} {member.Address} {member.Status} {member.Reach.Inbound} [{relays}] {paths.Peers.GetValueOrDefault(member.Id)}");
         }
     }
 

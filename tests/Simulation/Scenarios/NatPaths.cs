@@ -132,7 +132,7 @@ internal static class NatPaths
         home = mesh.Hosts[^1];
         Require(mesh, "a host and both its relays", () => [home, .. mesh.Hosts.Where(IsRelay)], secondsMax: 6.5);
 
-        bool IsRelay(Host host) => Stage.Members(home).Members[home.Id].Reach!.Relays.Contains(host.Id);
+        bool IsRelay(Host host) => Stage.Members(home).Members[home.Id].Reach.Relays.Contains(host.Id);
 
         void Require(NatMesh mesh, string who, Func<Host[]> choose, double secondsMax = 5.2)
         {
