@@ -10,7 +10,8 @@ internal static class JoinFailure
             $"That is an {Family(contact)} address, but this host has no route to it and would use {Family(own)} ({own.Address}): join through the "
             + $"{Family(own)} address of a member that has both",
         SocketError.Success =>
-            $"TCP port {contact.Port} answers there, but UDP does not: if the token is right, open UDP port {contact.Port} on that host and its provider's firewall, and "
+            $"TCP port {contact.Port} answers there, but UDP does not: if the token is right and that host runs 0.7.0 "
+            + $"or later, open UDP port {contact.Port} on that host and its provider's firewall, and "
             + "check that this host's network lets UDP out. MeshNet cannot work over TCP alone",
         SocketError.ConnectionRefused =>
             $"TCP port {contact.Port} is refused too: that host is in no mesh, its daemon is down, or a firewall rejects the port. Run 'meshnet status' there"

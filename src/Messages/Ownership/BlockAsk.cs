@@ -11,8 +11,7 @@ public sealed record BlockAsk(SpaceId Space, ulong AskId, Block? Wanted, byte Pr
     private const int BlockBytes = 5;
 
     /// <summary>
-    /// The ranges that the block must lie in, in order of preference: a network's subnets, or their <c>--ip-range</c> parts. Empty: anywhere. An earlier version
-    /// writes and reads one at most.
+    /// The ranges that the block must lie in, in order of preference: a network's subnets, or their <c>--ip-range</c> parts. Empty: anywhere.
     /// </summary>
     public ImmutableArray<Block> Within { get; init; } = [];
 

@@ -10,7 +10,7 @@ public interface IHeartbeat : IWireMessage
     ulong TableHash { get; }
 }
 
-/// <summary>Tests one address of a peer, and asks from where this host's packets arrive there. An earlier version drops it.</summary>
+/// <summary>Tests one address of a peer, and asks from where this host's packets arrive there.</summary>
 /// <param name="Target">Another host does not answer; default: whoever has the address.</param>
 /// <param name="Own">The sender's advertised address.</param>
 public sealed record LinkProbe(uint Sequence, NodeId Target, IPEndPoint Own) : IHeartbeat
@@ -44,8 +44,8 @@ public sealed record LinkProbe(uint Sequence, NodeId Target, IPEndPoint Own) : I
         {
             KeepsOpen = reader.Boolean(),
             WantsDialBack = reader.Boolean(),
-            TableHash = reader.AtEnd ? 0 : reader.UInt64(),
-            RootHash = reader.AtEnd ? 0 : reader.UInt64(),
+            TableHash = reader.UInt64(),
+            RootHash = reader.UInt64(),
         };
 }
 
@@ -61,7 +61,7 @@ public sealed record LinkAck(uint Sequence, IPEndPoint Own, IPEndPoint Seen, Inb
 
     public bool IsDialBack { get; init; }
 
-    /// <summary>The host that answers is not open, and reaches no open host. Version 0.3.0 does not say so.</summary>
+    /// <summary>The host that answers is not open, and reaches no open host.</summary>
     public bool LacksRelay { get; init; }
 
     public ulong TableHash { get; init; }
@@ -85,7 +85,7 @@ public sealed record LinkAck(uint Sequence, IPEndPoint Own, IPEndPoint Seen, Inb
         new(reader.UInt32(), reader.SocketAddress(), reader.SocketAddress(), (Inbound)reader.Byte())
         {
             IsDialBack = reader.Boolean(),
-            LacksRelay = !reader.AtEnd && reader.Boolean(),
-            TableHash = reader.AtEnd ? 0 : reader.UInt64(),
+            LacksRelay = reader.Boolean(),
+            TableHash = reader.UInt64(),
         };
 }

@@ -31,7 +31,7 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
 /// <summary>The reply to the probing node.</summary>
 /// <param name="DatagramHeard">In a report: a datagram from the prober has arrived.</param>
 /// <param name="VxlanHeard">In a report: a packet from the prober has arrived at the VXLAN port.</param>
-/// <param name="Clock">The sender's time of day, used to compare clocks and for nothing else; null from a version that does not send it.</param>
+/// <param name="Clock">The sender's time of day, used to compare clocks and for nothing else; only in the stage Ready.</param>
 public sealed record PathAnswer(
     ulong ProbeId,
     PathStage Stage,

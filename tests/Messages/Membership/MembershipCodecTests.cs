@@ -60,19 +60,13 @@ public sealed class MembershipCodecTests
     [MemberData(nameof(Indexes))]
     public void A_message_that_ends_too_early_is_refused(int index)
     {
-        // The last fields of these two may be missing: earlier versions had none.
+        // The last fields of these two are optional.
         byte[] bytes = MessageCodec.Encode(Samples.All[index] switch
         {
             PathAnswer answer => answer with { Clock = null },
             BlockAsk ask => ask with { RecentlyReleased = false, Within = [] },
             IWireMessage message => message,
         });
-        if (Samples.All[index] is IHeartbeat)
-        {
-            // Version 0.6.0 sends no hashes, and 0.3.0 not the last flag of an answer.
-            bytes = bytes[..^(Samples.All[index] is LinkAck ? 9 : 16)];
-            Assert.Equal(Samples.All[index], MessageCodec.Decode(bytes));
-        }
 
         for (int length = 0; length < bytes.Length; length++)
         {
