@@ -133,15 +133,14 @@ public sealed class LeaseDirectory(string path)
         [.. file.Ports.Select(port => new PublishedPort(
             port.Protocol, port.HostAddress is null ? null : IPAddress.Parse(port.HostAddress), port.HostPort, port.ContainerPort))])
     {
-        Users = [.. (file.Users ?? [file.Endpoint]).Select(EndpointId.Parse)],
+        Users = [.. file.Users.Select(EndpointId.Parse)],
     };
 }
 
 /// <summary>The on-disk form of a gateway bridge lease, with its subnet.</summary>
-/// <param name="Users">Null in a file of 0.1.0.</param>
 internal sealed record LeaseFile(
     string Endpoint, string Container, string Subnet, string Address, int Process, ulong Namespace, LeaseFile.Port[] Ports,
-    bool IsBeside = false, string[]? Users = null, LeaseFile.Translation? Nat = null)
+    bool IsBeside, string[] Users, LeaseFile.Translation? Nat = null)
 {
     internal sealed record Translation(string Network, string Mac, Inside[] Addresses);
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MeshNet.Features.GatewayBridge;
 using MeshNet.Features.Reset;
 using MeshNet.Linux.Firewall;
@@ -48,18 +47,12 @@ public sealed class GatewayKernelTests
     }
 
     [PrivilegedFact]
-    public void A_lease_keeps_its_users_and_one_of_the_first_release_has_its_own_endpoint()
+    public void A_lease_keeps_its_users()
     {
         using GatewayWorld world = new();
         GatewayLease lease = world.Lease(0, Web) with { Users = [new(7), new(8)] };
         Assert.Empty(world.Kernel.Reconcile(Plan(lease)).Faults);
         Assert.Equal(lease.Users, Assert.Single(world.Kernel.Read().Leases).Users);
-
-        string file = Assert.Single(Directory.GetFiles(world.LeaseDirectory, "*.json"));
-        JsonObject content = JsonNode.Parse(File.ReadAllText(file))!.AsObject();
-        Assert.True(content.Remove("Users"));
-        File.WriteAllText(file, content.ToJsonString());
-        Assert.Equal([lease.Endpoint], Assert.Single(world.Kernel.Read().Leases).Users);
     }
 
     [PrivilegedTheory]
