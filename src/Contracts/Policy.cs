@@ -42,7 +42,7 @@ public sealed record RefusedRow(string From, string What, long Packets)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Name { get; init; }
 
-    /// <summary>When the last packet came; null from a host before 0.5.0.</summary>
+    /// <summary>When the last packet came.</summary>
     public DateTimeOffset? Last { get; init; }
 
     /// <summary>The exit host's firewall or routes dropped the packets, and not its list.</summary>

@@ -90,7 +90,7 @@ public sealed class SandboxFiles(string directory) : ISandboxMemory
 }
 
 /// <summary>The on-disk form of an endpoint's sandbox.</summary>
-/// <param name="IsResolverFileOwn">Earlier versions did not check ownership, so a resolver file that they recorded is treated as read-only.</param>
+/// <param name="IsResolverFileOwn">Otherwise the resolver file is treated as read-only.</param>
 internal sealed record SandboxFile(
     string Endpoint, string Network, string Path, bool EngineResolver, string? ResolverFile, bool IsResolverFileOwn = false, string?[]? Servers = null,
     bool HasLocalNetworks = false, bool HasOwnGateway = false);

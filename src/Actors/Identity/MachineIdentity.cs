@@ -9,7 +9,7 @@ namespace MeshNet.Actors.Identity;
 /// <param name="Disks">The serial numbers of its fixed disks, in ordinal order.</param>
 public sealed record MachineIdentity(string Installation, string Board, ImmutableArray<string> Disks)
 {
-    /// <summary>The only value that earlier versions store and compare: a hash that includes the first disk.</summary>
+    /// <summary>A hash that includes the first disk. It is compared if the store lacks a readable identity.</summary>
     public string Fingerprint => FingerprintWith(Disks.Take(1));
 
     /// <summary>Describes why this is a different machine; null if it is the same. Disks may be added, removed or replaced.</summary>

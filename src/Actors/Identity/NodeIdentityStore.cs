@@ -127,7 +127,7 @@ public sealed class NodeIdentityStore(IDurableStore store, IStartWitness witness
         + "is the same machine, or the other one is off for good, stop the daemon, run 'meshnet confirm-machine', and "
         + "start the daemon");
 
-    /// <summary>Also updates the fingerprint, for a downgrade, and ends a quarantine as another machine.</summary>
+    /// <summary>Also updates the fingerprint, and ends a quarantine as another machine.</summary>
     private StoreWrite[] Binding(NodeIdentity identity, MachineIdentity machine)
     {
         StoreWrite[] rows =

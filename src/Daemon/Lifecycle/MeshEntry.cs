@@ -231,7 +231,7 @@ internal sealed class MeshEntry(DaemonContext context, MeshPresence presence)
 
         void Create(ImmutableArray<StoreWrite> rows)
         {
-            // Earlier versions read only an address here.
+            // This row holds an address, never a pattern.
             string address = AddressPattern.Parse(advertise) is null ? advertise : underlay.Own.ToString();
             presence.Rows.Begin(rows, address, underlay.Last, _externalFlag);
             context.Identities.Create(new NodeIdentity(id, System.Net.Dns.GetHostName(), token.Cluster, token.Secret, context.Machine.Fingerprint));

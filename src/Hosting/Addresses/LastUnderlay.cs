@@ -5,7 +5,7 @@ namespace MeshNet.Hosting.Addresses;
 /// <summary>The underlay address last used.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="LinkName">The interface that had the address.</param>
-/// <param name="Paths">The path MTUs, if any was below the link MTU; otherwise null. The text has only the smallest, as earlier versions expect.</param>
+/// <param name="Paths">The path MTUs, if any was below the link MTU; otherwise null. The stored text has only the smallest.</param>
 public sealed record LastUnderlay(IPAddress Address, string LinkName, MeasuredMtus? Paths = null)
 {
     private const char Separator = ' ';

@@ -10,7 +10,7 @@ public sealed class SocketHandover : IDisposable
 {
     private const string Prefix = "dns-";
 
-    /// <summary>The name under which a daemon of 0.6.0 hands the listener over too.</summary>
+    /// <summary>Fixed, because the daemon that hands the listener over may be of another version.</summary>
     private const string ListenerName = Prefix + "docker-api";
 
     /// <summary>Sockets still unclaimed after this long belong to containers that have stopped.</summary>

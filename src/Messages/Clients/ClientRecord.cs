@@ -12,10 +12,7 @@ public sealed record ClientRecord(WireGuardKey Key, byte Number, DateTimeOffset?
     internal ClientRecord LimitedTo(ImmutableArray<AllowRule> destinations) =>
         destinations.IsEmpty ? this : this with { Key = Inverted(Key), Destinations = destinations };
 
-    /// <summary>
-    /// Version 0.6.0 skips the destinations. It reads a limited client's key inverted, so that after a downgrade the
-    /// device reaches nothing instead of everything.
-    /// </summary>
+    /// <summary>Part of the format, which stores hold: a limited client's key is written inverted.</summary>
     private static WireGuardKey Inverted(WireGuardKey key) => new([.. key.Bytes.ToArray().Select(one => (byte)~one)]);
 
     internal void Write(WireWriter writer)

@@ -3,7 +3,7 @@ namespace MeshNet.Messages;
 /// <summary>A request to join from a node that holds the mesh's secret. Retried until answered, so it may arrive more than once.</summary>
 public sealed record JoinRequest(MemberClaim Joiner) : IWireMessage
 {
-    /// <summary>The contact has answered no <see cref="LinkProbe"/>, so the claim may be wrong about NAT. Only a version that answers none admits it.</summary>
+    /// <summary>The contact has answered no <see cref="LinkProbe"/>, so the claim may be wrong about NAT. No other host admits it.</summary>
     public bool IsUnchecked { get; init; }
 
     public WireType Type => WireType.JoinRequest;

@@ -32,10 +32,7 @@ public readonly record struct AllowRule(string From, string Protocol, ushort Por
         return Protocol.Length > 0 ? $"from:{source} {Protocol}/{Ports.Numbers}" : $"from:{source}";
     }
 
-    /// <summary>
-    /// A range's last port follows the name after a comma, which no name in a label has. Version 0.3.0 finds no
-    /// container of that name, and so allows nothing.
-    /// </summary>
+    /// <summary>In this format, a range's last port follows the name after a comma, which no name has.</summary>
     internal void Write(WireWriter writer)
     {
         writer.Text(Further == 0 ? From : $"{From},{Ports.Last}");

@@ -45,8 +45,8 @@ public sealed record EndpointRecord(
     public ImmutableArray<AllowRule>? Allow { get; init; }
 
     /// <summary>
-    /// The container's ingress ports. Those with <see cref="IngressPort.EncodedHosts"/> come last, in a field that
-    /// 0.2.0 skips, since it would open them anywhere.
+    /// The container's ingress ports. Those with <see cref="IngressPort.EncodedHosts"/> come last, because the
+    /// format has a second list for them.
     /// </summary>
     public ImmutableArray<IngressPort> Ingress { get; init; } = [];
 

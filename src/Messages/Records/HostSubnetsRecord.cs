@@ -28,7 +28,7 @@ public sealed record HostSubnetsRecord(ImmutableArray<TakenSubnet> Subnets)
     private const int BytesEach = 6;
     private const int Ipv6BytesEach = 18;
 
-    /// <summary>The IPv6 subnets, with the same limit. An earlier version does not write them; they are then read as none.</summary>
+    /// <summary>The IPv6 subnets, with the same limit. None if a stored record ends before them.</summary>
     public ImmutableArray<TakenIpv6Subnet> Ipv6 { get; init; } = [];
 
     public byte[] Encode()
@@ -60,7 +60,7 @@ public sealed record HostSubnetsRecord(ImmutableArray<TakenSubnet> Subnets)
             subnets[i] = new(reader.Block(), reader.Text(HolderBytesMax));
         }
 
-        // An earlier version ends here.
+        // A stored record may end here.
         TakenIpv6Subnet[] ipv6 = new TakenIpv6Subnet[reader.AtEnd ? 0 : reader.Count(Ipv6BytesEach)];
         for (int i = 0; i < ipv6.Length; i++)
         {

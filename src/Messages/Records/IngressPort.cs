@@ -13,7 +13,7 @@ public readonly record struct IngressPort(string Protocol, ushort Port, ushort C
     /// <summary>The minimum encoded size.</summary>
     internal const int BytesMin = 4;
 
-    /// <summary>Begins the host list of a range. Version 0.3.0 prints it as the reason for a closed port.</summary>
+    /// <summary>Begins the host list of a range. The text is part of the format, and stores hold it.</summary>
     private const string RangeMark = "hosts of 0.4.0 or later";
 
     /// <summary>The names of the hosts that open it, joined by '+'; null for every host.</summary>
@@ -29,10 +29,7 @@ public readonly record struct IngressPort(string Protocol, ushort Port, ushort C
     /// <summary>The ports on the hosts as Docker writes them: "80/tcp".</summary>
     public string Place => Ports.ToString();
 
-    /// <summary>
-    /// The host list as a record has it. That of a range also holds its last port, and reads to version 0.3.0 as one
-    /// name that no host has, so such a host opens nothing.
-    /// </summary>
+    /// <summary>The host list in the record's format. That of a range also holds its last port.</summary>
     public string? EncodedHosts => Further == 0 ? Hosts : $"{RangeMark}:{Ports.Last}:{Hosts?.Replace('+', ',')}";
 
     internal IngressPort WithEncodedHosts(string? text)

@@ -32,7 +32,7 @@ public sealed record NetworkRecord(
     /// <summary>The record is from a version that stored any option and obeyed only <c>mtu</c> and <c>multicast</c>.</summary>
     public bool HasUncheckedOptions { get; init; }
 
-    /// <summary>An earlier version does not write them; they are then read as none.</summary>
+    /// <summary>None if a stored record ends before them.</summary>
     public NetworkTraits Traits { get; init; }
 
     /// <summary>Docker's auxiliary addresses (<c>--aux-address</c>) by name: in use outside Docker; no container gets them.</summary>
@@ -161,7 +161,7 @@ public sealed record NetworkRecord(
         {
             HasUncheckedOptions = reader.AtEnd,
             Traits = reader.AtEnd ? NetworkTraits.None : (NetworkTraits)reader.Varint(),
-            // An earlier version ends here.
+            // A stored record may end here.
             Auxiliary = reader.AtEnd ? ImmutableSortedDictionary<string, string>.Empty : reader.Map(),
             Ipv6 = !reader.AtEnd && reader.Boolean() ? reader.Ipv6Subnet() : null,
             Range = !reader.AtEnd && reader.Boolean() ? reader.Block() : null,

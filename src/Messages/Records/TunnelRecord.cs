@@ -6,7 +6,7 @@ namespace MeshNet.Messages;
 /// <param name="Error">Why the host cannot use encrypted networks, and the remedy; empty if it can.</param>
 public sealed record TunnelRecord(WireGuardKey? Key, ushort Port, string Error)
 {
-    /// <summary>Version 0.6.0 writes this text before the error.</summary>
+    /// <summary>Part of the format: a stored record may have this text before the error.</summary>
     private const string Marker = "its version has just changed: try again in a second";
 
     public byte[] Encode()

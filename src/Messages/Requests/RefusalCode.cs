@@ -96,7 +96,7 @@ public enum RefusalCode
 
 public static class RefusalCodes
 {
-    /// <summary>The nine values up to <see cref="RefusalCode.Internal"/>, which scripts for 0.2.0 match on.</summary>
+    /// <summary>The nine values up to <see cref="RefusalCode.Internal"/>, which are part of the HTTP API.</summary>
     public static RefusalCode Class(this RefusalCode code) => code switch
     {
         <= RefusalCode.Internal => code,

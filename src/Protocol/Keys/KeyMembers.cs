@@ -80,7 +80,7 @@ internal sealed class KeyMembers(MeshContext context)
         _ when news?.For(member) is not null => KeyProgress.Lacking,
         // It is this host that is behind.
         { } record when record.Newest > key => KeyProgress.Switched,
-        // An earlier version publishes no key record; its messages arrive under a key that is in use.
+        // A host that has just joined may lack a key record; its messages arrive under a key that is in use.
         null => KeyProgress.Switched,
         _ when news is { IsComplete: false } => KeyProgress.Lacking,
         _ => KeyProgress.LeftOut,

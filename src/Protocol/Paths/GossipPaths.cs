@@ -57,7 +57,7 @@ public sealed class GossipPaths
     /// <summary>The first join request may go out, since it is known whether this host is open.</summary>
     public bool IsJoinDecided => _inbound.IsDecided;
 
-    /// <summary>False while the contact of a join may be of an earlier version, which answers no probe.</summary>
+    /// <summary>The contact of a join has answered a probe, so it is known whether this host is open.</summary>
     public bool HasContactAnswered => _inbound.HasContactAnswered;
 
     internal bool IsMember(NodeId peer) => _context.Members.ContainsKey(peer);

@@ -96,7 +96,7 @@ public sealed class PathProber
         }
     }
 
-    /// <summary>Takes a peer's part in a probe of a plain path, or in a port test. Both use <see cref="PathAsk"/>, so that earlier versions ignore what they do not know.</summary>
+    /// <summary>Takes a peer's part in a probe of a plain path, or in a port test. Both use <see cref="PathAsk"/>.</summary>
     /// <param name="timeOfDay">A port test compares the hosts' clocks.</param>
     public void Receive(TimeSpan now, DateTimeOffset timeOfDay, NodeId from, IPAddress source, IWireMessage message)
     {
