@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -9,25 +8,12 @@ public sealed record EndpointOptions
 {
     private const string DockerPrefix = "com.docker.network.";
     private const string PortMapKey = DockerPrefix + "portmap";
-    private const string ExposedPortsKey = DockerPrefix + "endpoint.exposedports";
-    private const string MacAddressKey = DockerPrefix + "endpoint.macaddress";
-    private const string DnsServersKey = DockerPrefix + "endpoint.dnsservers";
 
     /// <summary>A user option that Docker leaves to the driver, although the plugin protocol has no field to apply it.</summary>
     private const string InterfaceNameKey = DockerPrefix + "endpoint.ifname";
-    private const int MacAddressBytes = 6;
 
     /// <summary><c>-p</c>.</summary>
     public required IReadOnlyList<PortMapping> PortMap { get; init; }
-
-    /// <summary>What <c>-p</c>, <c>--expose</c> and the image expose.</summary>
-    public required IReadOnlyList<ExposedPort> ExposedPorts { get; init; }
-
-    /// <summary><c>--mac-address</c>; null when the user set none.</summary>
-    public PhysicalAddress? MacAddress { get; init; }
-
-    /// <summary><c>--dns</c>.</summary>
-    public required IReadOnlyList<string> DnsServers { get; init; }
 
     /// <summary><c>--network name=…,driver-opt=key=value</c>.</summary>
     public required IReadOnlyDictionary<string, string> DriverOptions { get; init; }
@@ -38,15 +24,6 @@ public sealed record EndpointOptions
         OptionReader.Read(options, reader => new EndpointOptions
         {
             PortMap = reader.List(PortMapKey, PluginJson.Default.PortMappingArray),
-            ExposedPorts = reader.List(ExposedPortsKey, PluginJson.Default.ExposedPortArray),
-            MacAddress = reader.Bytes(MacAddressKey) switch
-            {
-                [] => null,
-                { Length: MacAddressBytes } bytes => new PhysicalAddress(bytes),
-                var bytes => throw new PluginRequestException(
-                    $"the option {MacAddressKey} holds {bytes.Length} bytes, and a MAC address has {MacAddressBytes}"),
-            },
-            DnsServers = reader.List(DnsServersKey, PluginJson.Default.StringArray),
             DriverOptions = reader.StringsExcept(DockerPrefix, InterfaceNameKey),
         });
 }
@@ -74,14 +51,4 @@ public sealed record PortMapping
 
     /// <summary>Last port of the range on the host; 0: the same as the first.</summary>
     public ushort HostPortEnd { get; init; }
-}
-
-/// <summary>One port on which the container listens.</summary>
-public sealed record ExposedPort
-{
-    /// <summary>IP protocol number: 6 TCP, 17 UDP, 132 SCTP.</summary>
-    [JsonPropertyName("Proto")]
-    public byte Protocol { get; init; }
-
-    public ushort Port { get; init; }
 }

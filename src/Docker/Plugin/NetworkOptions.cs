@@ -6,15 +6,11 @@ namespace MeshNet.Docker.Plugin;
 public sealed record NetworkOptions
 {
     private const string GenericKey = "com.docker.network.generic";
-    private const string EnableIPv4Key = "com.docker.network.enable_ipv4";
     private const string EnableIPv6Key = "com.docker.network.enable_ipv6";
     private const string InternalKey = "com.docker.network.internal";
 
     /// <summary><c>-o key=value</c>.</summary>
     public required IReadOnlyDictionary<string, string> Generic { get; init; }
-
-    /// <summary>Sent by Docker 28 and later; always true before that.</summary>
-    public bool EnableIPv4 { get; init; } = true;
 
     public bool EnableIPv6 { get; init; }
 
@@ -27,8 +23,7 @@ public sealed record NetworkOptions
         OptionReader.Read(options, reader => new NetworkOptions
         {
             Generic = reader.Strings(GenericKey),
-            EnableIPv4 = reader.Flag(EnableIPv4Key, true),
-            EnableIPv6 = reader.Flag(EnableIPv6Key, false),
-            Internal = reader.Flag(InternalKey, false),
+            EnableIPv6 = reader.Flag(EnableIPv6Key),
+            Internal = reader.Flag(InternalKey),
         });
 }

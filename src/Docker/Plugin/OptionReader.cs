@@ -32,21 +32,13 @@ internal readonly struct OptionReader
         }
     }
 
-    public bool Flag(string name, bool absent) => Find(name) switch
+    public bool Flag(string name) => Find(name) switch
     {
-        null => absent,
+        null => false,
         { ValueKind: JsonValueKind.True } => true,
         { ValueKind: JsonValueKind.False } => false,
         { ValueKind: JsonValueKind.String } text when bool.TryParse(text.GetString(), out bool flag) => flag,
         { } other => throw Wrong(name, "true or false", other),
-    };
-
-    /// <summary>A base64 string; empty when the option is absent.</summary>
-    public byte[] Bytes(string name) => Find(name) switch
-    {
-        null => [],
-        { ValueKind: JsonValueKind.String } text when text.TryGetBytesFromBase64(out byte[]? bytes) => bytes,
-        { } other => throw Wrong(name, "base64", other),
     };
 
     public IReadOnlyList<T> List<T>(string name, JsonTypeInfo<T[]> type)

@@ -31,8 +31,6 @@ namespace MeshNet.Docker.Plugin;
 [JsonSerializable(typeof(IpamDriverError))]
 [JsonSerializable(typeof(EmptyResponse))]
 [JsonSerializable(typeof(PortMapping[]))]
-[JsonSerializable(typeof(ExposedPort[]))]
-[JsonSerializable(typeof(string[]))]
 internal sealed partial class PluginJson : JsonSerializerContext;
 
 /// <summary>Treats null, which Go writes for nil, as empty. The generated deserializer also passes null for missing fields.</summary>

@@ -52,7 +52,6 @@ public sealed record RequestAddressRequest : IPluginRequest
     private const string TypeKey = "RequestAddressType";
     private const string GatewayType = "com.docker.network.gateway";
     private const string EndpointNameKey = "com.docker.network.endpoint.name";
-    private const string MacAddressKey = "com.docker.network.endpoint.macaddress";
 
     [JsonPropertyName("PoolID")]
     public string PoolId { get; init => field = value ?? ""; } = "";
@@ -69,10 +68,6 @@ public sealed record RequestAddressRequest : IPluginRequest
     /// <summary>The container's name; sent by Docker 29 and later, otherwise null.</summary>
     [JsonIgnore]
     public string? EndpointName => Options.GetValueOrDefault(EndpointNameKey);
-
-    /// <summary>The endpoint's MAC address; sent only if the capabilities request it, otherwise null.</summary>
-    [JsonIgnore]
-    public string? MacAddress => Options.GetValueOrDefault(MacAddressKey);
 
     string? IPluginRequest.MissingField => PoolId.Length == 0 ? "PoolID" : null;
 }

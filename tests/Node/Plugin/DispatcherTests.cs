@@ -158,7 +158,7 @@ public sealed class DispatcherTests
 
         RequestAddressRequest[] asked = handler.Asked.Cast<RequestAddressRequest>().ToArray();
         Assert.True(asked[0].IsGateway);
-        Assert.Equal((false, "web", "02:00:00:00:00:01"), (asked[1].IsGateway, asked[1].EndpointName, asked[1].MacAddress));
+        Assert.Equal((false, "web"), (asked[1].IsGateway, asked[1].EndpointName));
     }
 
     private static Task<PluginReply> DispatchAsync(RecordingHandler handler, string method, string body) =>

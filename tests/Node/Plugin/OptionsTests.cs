@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using System.Text.Json;
 using MeshNet.Docker.Plugin;
 
@@ -14,7 +13,7 @@ public sealed class OptionsTests
              "com.docker.network.enable_ipv4":false,"com.docker.network.enable_ipv6":"true","com.docker.network.internal":true}
             """));
 
-        Assert.Equal((false, true, true), (options.EnableIPv4, options.EnableIPv6, options.Internal));
+        Assert.Equal((true, true), (options.EnableIPv6, options.Internal));
         Assert.Equal(
             new Dictionary<string, string> { ["empty"] = "", ["encrypted"] = "true", ["mtu"] = "1400", ["vni"] = "51" }, options.Generic);
     }
@@ -27,7 +26,7 @@ public sealed class OptionsTests
     {
         NetworkOptions options = NetworkOptions.From(Parse(json));
 
-        Assert.Equal((true, false, false, 0), (options.EnableIPv4, options.EnableIPv6, options.Internal, options.Generic.Count));
+        Assert.Equal((false, false, 0), (options.EnableIPv6, options.Internal, options.Generic.Count));
     }
 
     [Fact]
@@ -51,9 +50,6 @@ public sealed class OptionsTests
         Assert.Equal(
             new PortMapping { Protocol = 17, Port = 53, HostAddress = "127.0.0.1", HostPort = 5300, HostPortEnd = 5310 },
             Assert.Single(options.PortMap));
-        Assert.Equal(new ExposedPort { Protocol = 6, Port = 80 }, Assert.Single(options.ExposedPorts));
-        Assert.Equal(PhysicalAddress.Parse("02-00-00-00-00-01"), options.MacAddress);
-        Assert.Equal(["1.2.3.4"], options.DnsServers);
         Assert.Equal(new Dictionary<string, string> { ["meshnet.alias"] = "db", ["weight"] = "3" }, options.DriverOptions);
     }
 
@@ -63,12 +59,6 @@ public sealed class OptionsTests
     [InlineData(
         """{"com.docker.network.portmap":[{"Port":70000}]}""",
         "the option com.docker.network.portmap cannot be read at $[0].Port: it is [{\"Port\":70000}]")]
-    [InlineData(
-        """{"com.docker.network.endpoint.macaddress":"AgA="}""",
-        "the option com.docker.network.endpoint.macaddress holds 2 bytes, and a MAC address has 6")]
-    [InlineData(
-        """{"com.docker.network.endpoint.macaddress":"!"}""",
-        "the option com.docker.network.endpoint.macaddress must be base64, but is \"!\"")]
     public void A_wrong_endpoint_option_is_named_with_its_value(string json, string sentence)
     {
         Assert.Equal(sentence, Assert.Throws<PluginRequestException>(() => EndpointOptions.From(Parse(json))).Message);
