@@ -27,7 +27,7 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
     {
         try
         {
-            _counters.Received(packet.Kind, packet.Length);
+            _counters.Received(packet.Kind);
             Open(new(packet.Kind, packet.Source, packet.ArrivedAt, IsEnclosed: false), packet.Bytes);
         }
         finally
@@ -290,10 +290,10 @@ internal sealed class PacketReceiver(TransportSession session, IPacketNetwork ne
 
     private void Refuse(Arrival arrival, ReadOnlySpan<byte> packet, DropReason reason)
     {
-        if (arrival.Kind == PacketKind.Datagram && session.Keys.IsReject(packet, out bool sameCluster))
+        if (arrival.Kind == PacketKind.Datagram && PacketHeader.IsReject(packet))
         {
             AskUnderRetiredKeys(arrival.Source);
-            RejectReceived reject = new(arrival.Source, sameCluster);
+            RejectReceived reject = new(arrival.Source);
             foreach (Inbox inbox in new[] { session.Inbox(WireType.JoinRequest), session.Inbox(WireType.KeyNews) }.OfType<Inbox>().Distinct())
             {
                 Deliver(inbox, packet.Length, reject);

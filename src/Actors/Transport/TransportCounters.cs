@@ -9,8 +9,6 @@ internal sealed class TransportCounters
     private long _datagramsReceived;
     private long _streamsSent;
     private long _streamsReceived;
-    private long _bytesSent;
-    private long _bytesReceived;
 
     public long WithoutAddress { get; set; }
 
@@ -26,14 +24,12 @@ internal sealed class TransportCounters
     public void Sent(WireType type, PacketKind kind, int bytes)
     {
         Enclosed(type, bytes);
-        _bytesSent += bytes;
         _datagramsSent += kind == PacketKind.Datagram ? 1 : 0;
         _streamsSent += kind == PacketKind.Stream ? 1 : 0;
     }
 
-    public void Received(PacketKind kind, int bytes)
+    public void Received(PacketKind kind)
     {
-        _bytesReceived += bytes;
         _datagramsReceived += kind == PacketKind.Datagram ? 1 : 0;
         _streamsReceived += kind == PacketKind.Stream ? 1 : 0;
     }
@@ -55,8 +51,6 @@ internal sealed class TransportCounters
             _datagramsReceived,
             _streamsSent,
             _streamsReceived,
-            _bytesSent,
-            _bytesReceived,
             overflowed == 0 ? dropped : dropped.SetItem(DropReason.Overflow, dropped.GetValueOrDefault(DropReason.Overflow) + overflowed),
             WithoutAddress,
             RejectsSent,

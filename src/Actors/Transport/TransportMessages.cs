@@ -64,8 +64,7 @@ public sealed record Received(NodeId From, IPEndPoint Source, IWireMessage Messa
 public sealed record NewerKeyHeard(KeyId Key) : Delivery;
 
 /// <summary>From the transport: a peer cannot decrypt this host's packets. Unauthenticated, so only a hint.</summary>
-/// <param name="SameCluster">The reject has this mesh's tag, so the packet was corrupted in transit.</param>
-public sealed record RejectReceived(IPEndPoint Source, bool SameCluster) : Delivery;
+public sealed record RejectReceived(IPEndPoint Source) : Delivery;
 
 /// <summary>To the sender of a join request: its contact has answered a link probe.</summary>
 public sealed record ContactReached(IPEndPoint Contact);

@@ -9,8 +9,6 @@ public sealed record TransportStatus(
     long DatagramsReceived,
     long StreamsSent,
     long StreamsReceived,
-    long BytesSent,
-    long BytesReceived,
     ImmutableSortedDictionary<DropReason, long> Dropped,
     long WithoutAddress,
     long RejectsSent,

@@ -33,7 +33,7 @@ public sealed class SealingFuzzTests
             {
                 OpenedPacket opened = opener.Open(kind, bytes);
                 Assert.Equal(isSound, opened.Dropped is null);
-                opener.IsReject(bytes, out _);
+                PacketHeader.IsReject(bytes);
                 if (opened.Dropped is { } reason)
                 {
                     reasons.Add(reason);

@@ -170,13 +170,13 @@ public sealed class SealingTests : IDisposable
     }
 
     [Fact]
-    public void A_reject_is_no_larger_than_anything_it_answers_and_shows_the_cluster()
+    public void A_reject_is_no_larger_than_anything_it_answers_and_is_known_from_any_mesh()
     {
         using PacketSealer foreigner = new(Keys(cluster: 2, secret: 9), Node(9), 1);
-        Assert.True(_opener.IsReject(_sealer.Reject(), out bool same) && same);
-        Assert.True(_opener.IsReject(foreigner.Reject(), out bool other) && !other);
+        Assert.True(PacketHeader.IsReject(_sealer.Reject()));
+        Assert.True(PacketHeader.IsReject(foreigner.Reject()));
         Assert.InRange(_sealer.Reject().Length, 1, PacketSealer.SealedLength(0) - 1);
-        Assert.False(_opener.IsReject(_sealer.Seal(PacketKind.Datagram, Message), out _));
+        Assert.False(PacketHeader.IsReject(_sealer.Seal(PacketKind.Datagram, Message)));
     }
 
     public void Dispose()

@@ -307,7 +307,7 @@ internal sealed class NodeScript
         GetKeyReport => new KeyReport(new KeyId(0, 5), "", TimeSpan.Zero, null, []),
         GetJoinSecret => new JoinSecret(new ClusterSecret(new byte[ClusterSecret.Length])),
         GetTransportStatus => new TransportStatus(
-            5, 6, 7, 8, 9, 10, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
+            5, 6, 7, 8, ImmutableSortedDictionary<DropReason, long>.Empty, 0, 0, PacketNetworkStatus.Empty),
         GetDriverStatus => new DriverStatus([], new()),
         GetGatewayStatus => new GatewayStatus(null, []),
         GetDnsStatus => new DnsStatus(new NameCounts(11, 0, 12, 0, 0), []),

@@ -147,7 +147,7 @@ public sealed partial class MetricsTests : DaemonTest, IAsyncLifetime
         _world.Node.Answers[typeof(GetMembershipView)] = () => Sites.Members;
         _world.Node.Answers[typeof(GetPaths)] = () => Sites.Paths;
         _world.Node.Answers[typeof(GetTransportStatus)] = () => new TransportStatus(
-            0, 0, 0, 0, 0, 0, ImmutableSortedDictionary<DropReason, long>.Empty.Add(DropReason.ForeignCluster, 1), 0, 0, PacketNetworkStatus.Empty)
+            0, 0, 0, 0, ImmutableSortedDictionary<DropReason, long>.Empty.Add(DropReason.ForeignCluster, 1), 0, 0, PacketNetworkStatus.Empty)
         {
             Traffic = ImmutableSortedDictionary<WireType, Traffic>.Empty.Add(WireType.Push, new(1, 100, 2, 200)),
         };

@@ -50,6 +50,10 @@ public readonly record struct PacketHeader(
         BinaryPrimitives.ReadUInt64BigEndian(bytes[23..]),
         BinaryPrimitives.ReadUInt64BigEndian(bytes[31..]));
 
+    /// <summary>True for a reject, the hint that a peer could not decrypt a packet.</summary>
+    public static bool IsReject(ReadOnlySpan<byte> packet) =>
+        packet.Length == ShortLength && packet[0] == Version && packet[1] == (byte)PacketKind.Reject;
+
     public static uint ReadTag(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32BigEndian(bytes[3..]);
 
     public static void WriteShort(Span<byte> bytes, PacketKind kind, byte keyGeneration, uint clusterTag)

@@ -75,20 +75,6 @@ internal sealed class PacketKeys : IDisposable
     /// <summary>Whether messages of this type are accepted under this key.</summary>
     public bool Accepts(HeldKey key, WireType type) => _ring.Accepts(key, type);
 
-    /// <summary>True for a reject, the hint that a peer could not decrypt a packet; <paramref name="sameCluster"/> if its tag is this mesh's.</summary>
-    public bool IsReject(ReadOnlySpan<byte> packet, out bool sameCluster)
-    {
-        sameCluster = false;
-        bool isReject = false;
-        foreach (PacketOpener opener in _openers.Values)
-        {
-            isReject = opener.IsReject(packet, out bool isOurs);
-            sameCluster |= isOurs;
-        }
-
-        return isReject;
-    }
-
     public void Dispose()
     {
         foreach (PacketSealer sealer in _sealers.Values)

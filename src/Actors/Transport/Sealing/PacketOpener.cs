@@ -66,19 +66,6 @@ public sealed class PacketOpener : IDisposable
         return new OpenedPacket(null, header.Sender, header.StartNonce, plain) { Highest = sender.Window.Highest };
     }
 
-    /// <summary>True for a reject, the hint that a peer could not decrypt a packet; <paramref name="sameCluster"/> if its tag is this mesh's.</summary>
-    public bool IsReject(ReadOnlySpan<byte> packet, out bool sameCluster)
-    {
-        sameCluster = false;
-        if (packet.Length != PacketHeader.ShortLength || packet[0] != PacketHeader.Version || packet[1] != (byte)PacketKind.Reject)
-        {
-            return false;
-        }
-
-        sameCluster = PacketHeader.ReadTag(packet) == _tag;
-        return true;
-    }
-
     public void Dispose() => _senders.Dispose();
 
     private DropReason? Inspect(PacketKind kind, ReadOnlySpan<byte> packet)
