@@ -18,8 +18,6 @@ internal readonly record struct Reduction(HoconValue? Value, IReadOnlyList<Hocon
     public static Reduction Of(HoconValue value) => value is HoconObject layer ? new(null, [layer]) : new(value, []);
 
     public static Reduction Of(IReadOnlyList<HoconObject> layers) => new(null, layers);
-
-    public string Describe() => Value?.Describe() ?? (Layers.Count > 0 ? "an object" : "nothing");
 }
 
 /// <summary>A substitution refers to itself, and no earlier value there breaks the cycle.</summary>

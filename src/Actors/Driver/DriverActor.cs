@@ -23,7 +23,6 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
     /// <summary>The view of the last pass.</summary>
     private MeshView? _followed;
     private IDisposable? _watch;
-    private ImmutableSortedSet<NetworkId> _published = [];
     private long _childCount;
 
     /// <param name="mesh">Answers <see cref="GetMeshView"/>.</param>
@@ -115,15 +114,6 @@ public sealed class DriverActor : Reconciler<UnderlayGuard>
         foreach ((NetworkId network, object request, IActorRef asker) in _waiting.Take(view.Networks.ContainsKey))
         {
             Forward(network, request, asker);
-        }
-    }
-
-    protected override void OnSettled()
-    {
-        if (!_published.SequenceEqual(_children.Keys))
-        {
-            _published = [.. _children.Keys];
-            Context.System.EventStream.Publish(new DataPathNetworks(_published));
         }
     }
 

@@ -28,8 +28,6 @@ internal sealed class LocalBackends(IIngressKernel kernel)
     public IEnumerable<IngressMember> Rechecked =>
         _byId.Values.Where(known => known.Lookups > 1).SelectMany(known => known.Members);
 
-    public bool Has(string container) => _byId.ContainsKey(container);
-
     public bool IsStarting(string container) =>
         _byId[container] is { Lookups: <= RechecksMax, Place.Findings.IsEmpty: false };
 

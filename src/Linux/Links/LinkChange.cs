@@ -28,9 +28,6 @@ public sealed record LinkChange
     /// <summary>The namespace to move the link to. It arrives down, without addresses.</summary>
     public NetworkNamespace? Namespace { get; init; }
 
-    /// <summary>A link that is up can be renamed since Linux 6.2, not before.</summary>
-    public string? Name { get; init; }
-
     /// <summary>In ip-link syntax: "up, mtu 1450".</summary>
     public override string ToString()
     {
@@ -44,7 +41,6 @@ public sealed record LinkChange
             Hairpin is { } hairpin ? hairpin ? "hairpin on" : "hairpin off" : null,
             Alias is { } alias ? $"alias '{alias}'" : null,
             Group is { } group ? $"group {group}" : null,
-            Name is { } name ? $"name {name}" : null,
             Namespace is { } target ? $"in {target.Description}" : null,
         ];
         return string.Join(", ", parts.Where(part => part is not null));

@@ -294,11 +294,6 @@ public sealed class LinkOperations(NetlinkSocket socket)
                 Flags = change.Up == true ? IFF_UP : 0,
                 Change = change.Up is null ? 0 : IFF_UP,
             });
-            if (change.Name is { } name)
-            {
-                request.Attribute(IFLA_IFNAME, CheckName(name));
-            }
-
             if (change.Mtu is { } mtu)
             {
                 request.Attribute(IFLA_MTU, mtu);

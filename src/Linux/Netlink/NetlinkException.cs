@@ -9,17 +9,8 @@ public sealed class NetlinkException(
     string operation, int errno, string? kernelText = null)
     : IOException($"{operation}: {Interop.Errno.Describe(errno)}{(kernelText is null ? "" : $": {kernelText}")}")
 {
-    /// <summary>What was asked of the kernel, such as "create vxlan mnvx0".</summary>
-    public string Operation { get; } = operation;
-
     /// <summary>The error number, such as <see cref="Tmds.Linux.LibC.EEXIST"/>.</summary>
     public int Errno { get; } = errno;
-
-    /// <summary>The error's symbol, such as "EEXIST".</summary>
-    public string ErrnoName => Interop.Errno.Name(Errno);
-
-    /// <summary>The kernel's extended acknowledgement (NLMSGERR_ATTR_MSG), when there was one.</summary>
-    public string? KernelText { get; } = kernelText;
 }
 
 /// <summary>One edit of a batch that the kernel refused. The others of the batch were carried out.</summary>

@@ -68,9 +68,6 @@ public sealed record LinkReady(EndpointId Endpoint, string InterfaceName)
 /// <summary>To the driver: remove the endpoint's veth, and the overlay after the last one. Answer: <see cref="Acknowledged"/>.</summary>
 public sealed record RemoveLink(NetworkId Network, EndpointId Endpoint);
 
-/// <summary>Published by the driver: the networks that have kernel objects. A closed network that is missing here is drained.</summary>
-public sealed record DataPathNetworks(ImmutableSortedSet<NetworkId> Networks);
-
 /// <summary>Inbound traffic that a container's policy allows.</summary>
 /// <param name="From">The source MAC; zero: any container of the network. MACs cannot be spoofed.</param>
 /// <param name="Protocol"><c>tcp</c>, <c>udp</c> or <c>sctp</c>; empty: everything.</param>

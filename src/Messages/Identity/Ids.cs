@@ -3,8 +3,6 @@ namespace MeshNet.Messages;
 /// <summary>The mesh's identity, part of every encrypted message, so that two meshes never mix.</summary>
 public readonly record struct ClusterId(UInt128 Value) : IComparable<ClusterId>
 {
-    public static ClusterId Parse(string text) => new(UInt128.Parse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
-
     public int CompareTo(ClusterId other) => Value.CompareTo(other.Value);
 
     public override string ToString() => Value.ToString("x32", CultureInfo.InvariantCulture);

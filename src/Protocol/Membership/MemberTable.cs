@@ -70,8 +70,6 @@ internal sealed class MemberTable
     /// <inheritdoc cref="Member.IsWatched"/>
     public bool IsWatched(Member member) => member.IsOutboundOnly && member.IsWatched(Find);
 
-    public bool IsReachable(NodeId id) => TryGet(id, out MemberEntry entry) && entry.IsReachable;
-
     public bool IsRemoved(NodeId id) => _removed.Contains(id);
 
     /// <summary>Nothing has changed since this view was taken.</summary>

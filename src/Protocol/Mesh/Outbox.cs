@@ -19,8 +19,6 @@ public sealed class Outbox
     /// <summary>The writes must survive a daemon crash. Replicated rows need not: they may share a later commit.</summary>
     public bool MustWrite { get; private set; }
 
-    public bool IsEmpty => Writes.Count == 0 && Effects.Count == 0;
-
     public void Write(string bucket, byte[] key, byte[]? value)
     {
         Writes.Add(new(bucket, key, value));

@@ -1,4 +1,3 @@
-using Akka.Event;
 using MeshNet.Actors.Driver;
 
 namespace MeshNet.Actors.Tests.Driver;
@@ -218,16 +217,12 @@ public sealed class DriverActorTests : DriverTestKit
     }
 
     [Fact]
-    public void The_networks_in_the_kernel_are_published_for_those_who_wait_for_a_network_to_drain()
+    public void A_removed_network_leaves_the_kernel()
     {
-        TestProbe probe = CreateTestProbe();
-        Sys.EventStream.Subscribe<DataPathNetworks>(probe.Ref);
-
         Run(WithLocal);
-        Assert.Equal([Mesh.Demo], probe.ExpectMsg<DataPathNetworks>().Networks);
+        Assert.NotEmpty(_kernel.Overlays);
 
         Publish(Base.WithoutNetwork(Mesh.Demo), revision: 2);
-        Assert.Empty(probe.ExpectMsg<DataPathNetworks>().Networks);
         Assert.Empty(_kernel.Overlays);
     }
 

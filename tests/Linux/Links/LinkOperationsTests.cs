@@ -65,7 +65,7 @@ public sealed class LinkOperationsTests
         Assert.Equal(
             "create vxlan mnvx1: File exists (EEXIST): A VXLAN device with the specified VNI already exists",
             refusal.Message);
-        Assert.Equal((EEXIST, "EEXIST"), (refusal.Errno, refusal.ErrnoName));
+        Assert.Equal(EEXIST, refusal.Errno);
     }
 
     [PrivilegedFact]
@@ -129,17 +129,16 @@ public sealed class LinkOperationsTests
             Mac = mac,
             Alias = "network démo",
             Group = 9,
-            Name = "mnc",
         });
-        JsonElement shown = host.ExecuteJson("ip", "-j", "link", "show", "mnc")[0];
+        JsonElement shown = host.ExecuteJson("ip", "-j", "link", "show", "mna")[0];
         Assert.Equal("network démo", shown.GetProperty("ifalias").GetString());
         Assert.Equal("mnbr0", shown.GetProperty("master").GetString());
         Assert.Equal(mac.ToString(), shown.GetProperty("address").GetString());
         Assert.Equal(1280, shown.GetProperty("mtu").GetInt32());
-        Assert.Equal("network démo", host.Netlink.Links.Get("mnc").Alias);
+        Assert.Equal("network démo", host.Netlink.Links.Get("mna").Alias);
 
         host.Netlink.Links.Set(index, new LinkChange { MasterIndex = 0, Up = false });
-        Link link = host.Netlink.Links.Get("mnc");
+        Link link = host.Netlink.Links.Get("mna");
         Assert.Equal((null, false, 1280), (link.MasterIndex, link.IsUp, link.Mtu));
     }
 
