@@ -68,6 +68,9 @@ public sealed class HealthTests(DockerLab lab) : LabTest(lab)
 
         _ = (await Node1.Docker("stop", "worker")).Output;
         await Shows(Node1);
+
+        // Docker lists a container that waits for its restart, so the oracle would expect an endpoint for it.
+        _ = (await Node1.Docker("stop", "job")).Output;
     }
 
     [Fact]
