@@ -36,7 +36,13 @@ public sealed class HandWrittenEqualityTests
     [Fact]
     public void Every_field_of_an_endpoint_counts() => Assert.Empty(IgnoredFields<EndpointView>(
         new(new(1), new(1), [1]),
-        new(new(2), s_peer, [2]) { NameLoses = true, IsOnDeadHost = true, Rival = new("web", HasAddress: true) }));
+        new(new(2), s_peer, [2])
+        {
+            NameLoses = true,
+            IsOnDeadHost = true,
+            IsDrained = true,
+            Rival = new("web", HasAddress: true),
+        }));
 
     /// <param name="other">It differs from the first in every field.</param>
     private static IEnumerable<string> IgnoredFields<T>(T one, T other)

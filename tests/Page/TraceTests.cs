@@ -46,7 +46,7 @@ public sealed class TraceTests(Browser browser) : IClassFixture<Browser>, IAsync
         await Expect(Result).ToContainTextAsync("the fault is on");
 
         // A trace that was under way can find the cut before the page has heard of the problem.
-        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("Packets of encrypted networks from");
+        await Expect(_page.Locator("#problem-list")).ToContainTextAsync("although gossip gets through");
         _mesh.IsWireGuardBlocked = false;
         await Expect(Result).ToContainTextAsync("reach each other");
 

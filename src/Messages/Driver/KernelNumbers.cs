@@ -174,7 +174,7 @@ public static class FirewallMark
     public const int ForwardedQuery = 53;
 
     /// <summary>In an overlay: a rule with an address admits this outsider. A veth clears the mark.</summary>
-    public const int AdmittedOutsider = 2;
+    public const int AdmittedOutsider = 0x0100_0000;
 
     /// <summary>The flow cache has encapsulated the packet. A normal send through a veth clears the mark.</summary>
     public const int Encapsulated = 1;
@@ -205,7 +205,9 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     public static readonly FieldRange Encapsulated = new(Mark, FirewallMark.Encapsulated);
 
     /// <summary>A decapsulated packet's VNI in wire order, on its way into the overlay's namespace.</summary>
-    public static readonly FieldRange Decapsulated = new(Mark, 0, 0xff00_0000) { Place = "overlay" };
+    public static readonly FieldRange Decapsulated = new(Mark, 0, 0xff00_0000) { Place = Overlay };
+
+    public static readonly FieldRange AdmittedOutsider = new(Mark, FirewallMark.AdmittedOutsider) { Place = Overlay };
 
     public static readonly FieldRange TransitConnection = new(ConnectionMark, 0xf000_0000, 0xf800_0000);
 
@@ -230,6 +232,7 @@ public sealed record FieldRange(string Field, uint Value, uint Mask = uint.MaxVa
     private const string ConnectionMark = "ct mark";
     private const string Zone = "ct zone";
     private const string Container = "container";
+    private const string Overlay = "overlay";
 
     /// <summary>The namespace in which the field is read. A veth between two namespaces clears it.</summary>
     public string Place { get; init; } = "host";

@@ -16,7 +16,8 @@ public sealed class ObservedLookupsTests
     [Fact]
     public async Task A_flood_of_any_kind_has_four_lookups_ahead_of_another_containers()
     {
-        ObservedLookups noisy = new(new(), CancellationToken.None);
+        NameServerSettings patient = new() { ForwardTimeout = Timeout.InfiniteTimeSpan };
+        ObservedLookups noisy = new(patient, CancellationToken.None);
         LookupObserver observer = new(new(1), _events);
         Task[] flood =
         [
@@ -25,7 +26,7 @@ public sealed class ObservedLookupsTests
                 : noisy.ReportAsync(observer, new("listed.example", []), opens: index % 3 == 1)),
         ];
 
-        ObservedLookups quiet = new(new(), CancellationToken.None);
+        ObservedLookups quiet = new(patient, CancellationToken.None);
         Task<bool> asked = quiet.AskAsync(new(new(2), _events), "alias.example", countsRefusal: true);
 
         List<EndpointId> senders = [];
