@@ -5,7 +5,8 @@ namespace MeshNet.Lab.Tests;
 /// <summary>Waits for the outside world: polls until an observation is as wanted, and reports the last one when time is up.</summary>
 public static class Eventually
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private const double PauseMillisecondsMin = 50;
+    private const double PauseMillisecondsMax = 500;
 
     /// <summary>The first observation that satisfies, with the time it took to appear.</summary>
     public static async Task<(T Value, TimeSpan Took)> Becomes<T>(
@@ -22,7 +23,10 @@ public static class Eventually
             }
 
             Assert.True(clock.Elapsed < limit, $"not within {limit.TotalSeconds:0.#} s: {what}; last seen: {value}");
-            await Task.Delay(Pause);
+
+            // Most observations start processes, so a long wait at the shortest pause would take a whole core.
+            double pause = Math.Clamp(clock.Elapsed.TotalMilliseconds / 8, PauseMillisecondsMin, PauseMillisecondsMax);
+            await Task.Delay(TimeSpan.FromMilliseconds(pause));
         }
     }
 

@@ -25,9 +25,12 @@ public sealed class LabTestFramework(IMessageSink diagnostics) : XunitTestFramew
     private sealed class Runner(ITestAssembly assembly, IEnumerable<IXunitTestCase> cases, IMessageSink diagnostics, IMessageSink results, ITestFrameworkExecutionOptions options)
         : XunitTestAssemblyRunner(assembly, cases, diagnostics, results, options), ITestCollectionOrderer
     {
-        /// <summary>The largest classes first, so that the run does not end with one of them alone.</summary>
+        /// <summary>A long test takes about as long as so many others.</summary>
+        private const int LongTestWeight = 30;
+
+        /// <summary>The slowest classes first, so that the run does not end with one of them alone.</summary>
         public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) => testCollections
-            .OrderByDescending(collection => TestCases.Count(test => test.SkipReason is null && test.TestMethod.TestClass.TestCollection.UniqueID == collection.UniqueID))
+            .OrderByDescending(collection => TestsIn(collection).Sum(WeightOf))
             .ThenBy(collection => collection.DisplayName, StringComparer.Ordinal);
 
         protected override async Task AfterTestAssemblyStartingAsync()
@@ -41,5 +44,17 @@ public sealed class LabTestFramework(IMessageSink diagnostics) : XunitTestFramew
             await Aggregator.RunAsync(LabPool.Drain);
             await base.BeforeTestAssemblyFinishedAsync();
         }
+
+        private static int WeightOf(IXunitTestCase test)
+        {
+            FactAttribute? fact = test.Method.ToRuntimeMethod().GetCustomAttribute<FactAttribute>();
+            return fact is LongFactAttribute or LongTheoryAttribute ? LongTestWeight : 1;
+        }
+
+        private IEnumerable<IXunitTestCase> TestsIn(ITestCollection collection) =>
+            from test in TestCases
+            where test.SkipReason is null
+            where test.TestMethod.TestClass.TestCollection.UniqueID == collection.UniqueID
+            select test;
     }
 }

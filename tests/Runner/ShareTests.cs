@@ -1,6 +1,6 @@
 namespace MeshNet.Runner.Tests;
 
-/// <summary>Which class of long tests a CI run takes.</summary>
+/// <summary>Which class of long tests, and which half of the lab's classes, a CI run takes.</summary>
 public sealed class ShareTests : IDisposable
 {
     private readonly MockCheckout _checkout = new();
@@ -43,6 +43,22 @@ public sealed class ShareTests : IDisposable
         _checkout.Write("src/Protocol/Keys/Rotation.cs", "changed");
 
         Assert.Equal("KeyTests", await ChosenByThreeCommits(unknown));
+    }
+
+    [Theory]
+    [InlineData(1, "OtherNatTests", "NatTests")]
+    [InlineData(2, "OtherNatTests", "KeyTests PortTests")]
+    [InlineData(2, "NatTests,KeyTests.One", "PortTests")]
+    public async Task A_half_leaves_out_every_second_class_unless_its_long_tests_run(int half, string longs, string left)
+    {
+        _checkout.Write("tests/Lab/Ports/PortTests.cs", "[Fact]");
+        IEnumerable<string> others = left.Split(' ').Select(name => $"FullyQualifiedName!~.{name}.");
+
+        CommandResult run = await _checkout.Shell(
+            $". lab/lib/common.sh; . tests/lib/tiers.sh; MESHNET_TESTS_LONG={longs} lab_half {half}");
+
+        const string Selection = "Category!=Lab|FullyQualifiedName=MeshNet.Lab.Tests.NetworkTests.Selected";
+        Assert.Equal($"{Selection}|({string.Join('&', others)})", run.Output);
     }
 
     private async Task<string> ChosenByThreeCommits(string since)

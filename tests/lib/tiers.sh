@@ -32,6 +32,15 @@ listed_tests() {
 # The filter for the lab tests that touch every feature once, and for those of their project that need no lab.
 lab_selection() { echo "Category!=Lab|$(listed_tests selection)"; }
 
+# lab_half HALF: the filter for the selection, the classes with long tests in this run, and every second other class.
+lab_half() {
+  local others
+  others=$(find "$repository/tests/Lab" -name '*Tests.cs' -printf '%f\n' | sed 's/\.cs$//' | LC_ALL=C sort -u |
+    awk -v half="$1" -v long=",$MESHNET_TESTS_LONG," '
+      NR % 2 != half % 2 && long !~ "," $0 "[,.]" { print "FullyQualifiedName!~." $0 "." }' | paste -sd '&')
+  if [ -n "$others" ]; then echo "$(lab_selection)|($others)"; fi
+}
+
 # The filter for what can differ by kernel in tests/Linux. It leaves out parsers, plans and wireguard-go.
 kernel_tests() {
   printf 'FullyQualifiedName!~.%sTests.&' NetlinkFuzz NetlinkReader NetlinkWriter OverlayDiff UserApi UserApiFuzz
@@ -71,12 +80,14 @@ changed_long_classes() {
   if [ ${#folders[@]} -gt 0 ]; then long_classes_in "${folders[@]/#/"$repository"/tests/}"; fi
 }
 
-# One share, however much has changed. Those of the changed folders take turns, or all if these have none: the next
-# one with each commit, or with each day outside a clone.
+# A number that grows with each commit, or with each day outside a clone.
+current_turn() { quiet_git rev-list --count HEAD || echo $((EPOCHSECONDS / 86400)); }
+
+# One share, however much has changed. Those of the changed folders take turns, or all if these have none.
 current_share() {
   local turn classes
   mapfile -t classes < <(changed_long_classes)
   if [ ${#classes[@]} = 0 ]; then classes=("${long_classes[@]}"); fi
-  turn=$(quiet_git rev-list --count HEAD) || turn=$((EPOCHSECONDS / 86400))
+  turn=$(current_turn)
   printf '%s\n' "${long_classes[@]}" | grep -nxF "${classes[turn % ${#classes[@]}]}" | cut -d : -f 1
 }
