@@ -7,7 +7,7 @@ public sealed class CoincidenceTests
 {
     public static TheoryData<string> Names => [.. Procedures.All.Select(procedure => procedure.Name)];
 
-    [Theory]
+    [Repetitions]
     [InlineData("2 nat: replace-server, host1 Restarts.", "a new server takes itself for a host behind NAT")]
     [InlineData("3 nat: host2 Restarts, replace-server.", "a new server lacks the key of an absent site")]
     [InlineData("2 flat: host0 IsCutOff, host0 Restarts, close.", "ingress freezes on a host that is alone")]

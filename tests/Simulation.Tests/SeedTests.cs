@@ -47,7 +47,7 @@ public sealed class SeedTests
     }
 
     /// <summary>Seeds that once found a violation.</summary>
-    [Theory]
+    [Repetitions]
     [InlineData(226631158, 9)] // A host leaves, and the key is rotated before it hears the acknowledgement.
     [InlineData(320071815, 3)] // The key is rotated before any member has a record of a joiner.
     [InlineData(320072244, 5)] // A joiner loses power before it has the mesh's state, and the key is rotated meanwhile.
