@@ -8,6 +8,11 @@ namespace MeshNet.Protocol.Policy;
 /// </summary>
 public static partial class AllowAddress
 {
+    /// <summary>A number that may have a stray letter, or begin with one that looks like a digit.</summary>
+    private const string Octet = @"[\doil][\da-z]{0,3}";
+
+    private const string Dotted = $@"(\d+(\.[\d*x]+){{2,}}|{Octet}(\.{Octet}){{3}})";
+
     /// <summary>
     /// Stands for a rule with an address that cannot be read. It closes the container to the outside as that rule
     /// would, and no packet has this source.
@@ -50,7 +55,7 @@ public static partial class AllowAddress
     };
 
     [GeneratedRegex(
-        @"(^|[\s,=""']|[a-z]:)\[?(\d+(\.[\d*x]+){2,}([\s,/:;@""'-]|\.?$)|\d+\.\d+/\d|[0-9a-f]*:[0-9a-f]*:)",
+        @"(^|[\s,=""']|[a-z]:)\[?(" + Dotted + @"([\s,/:;@""'-]|\.?$)|\d+\.\d+/\d|[0-9a-f]*:[0-9a-f]*:)",
         RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
     private static partial Regex Resemblance();
 }

@@ -57,7 +57,8 @@ public static class AllowLabel
                 // The rule stays, as an alias can be any text.
                 if (!AllowAddress.IsIn(some[0]) && AllowSpelling.IsNoName(some[0].From))
                 {
-                    problem ??= $"has the entry '{entry}', which names no container: {AllowSpelling.Advise(entry)}";
+                    string meant = AllowAddress.IsMeant(entry) ? "valid address" : "container";
+                    problem ??= $"has the entry '{entry}', which names no {meant}: {AllowSpelling.Advise(entry)}";
                 }
             }
 
