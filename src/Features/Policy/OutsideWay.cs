@@ -3,7 +3,7 @@ using MeshNet.Protocol.Policy;
 namespace MeshNet.Features.Policy;
 
 /// <summary>A way by which clients from outside the mesh reach a container.</summary>
-/// <param name="Name">Such as "published port 8080/tcp".</param>
+/// <param name="Name">Such as "published port 8080:80/tcp".</param>
 /// <param name="Rules">Null if anybody may come.</param>
 internal sealed record OutsideWay(string Name, OutsideRules? Rules)
 {
@@ -14,9 +14,19 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
     {
         EndpointRecord record = endpoint.Record;
         OutsideRules? rules = OutsideRules.Of(record.Allow);
-        foreach (string ports in record.Labels.Find(ContainerLabels.Published)?.Split(',') ?? [])
+        PublishedRange[] mappings = [.. PublishedRange.Parse(record.Labels.Find(ContainerLabels.Mappings) ?? "")];
+        foreach (PublishedRange mapping in mappings.Where(one => !IsOnLoopback(one)))
         {
-            yield return Published(ports, rules);
+            yield return Published(mapping.OnHost, mapping.InContainer, rules);
+        }
+
+        // A host of 0.7.0 names no mappings, and a record has room for only so many.
+        if (mappings.Length is 0 or PublishedRange.PerContainerMax)
+        {
+            foreach (string ports in record.Labels.Find(ContainerLabels.Published)?.Split(',') ?? [])
+            {
+                yield return new($"published port {ports}", rules);
+            }
         }
 
         foreach (IngressPort port in record.Ingress)
@@ -34,8 +44,12 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
         }
     }
 
-    public static OutsideWay Published(string ports, OutsideRules? rules) => new($"published port {ports}", rules);
+    public static OutsideWay Published(PortRange onHost, PortRange inContainer, OutsideRules? rules) =>
+        new($"published port {onHost.Numbers}:{inContainer}", rules) { Ports = inContainer };
 
     public bool Admits(IPAddress client, PortRange port) =>
         Ports?.Contains(port) != false && (Rules is null || Rules.Find(client, port.Protocol, port.First) is not null);
+
+    private static bool IsOnLoopback(PublishedRange mapping) =>
+        IPAddress.TryParse(mapping.Address, out IPAddress? address) && IPAddress.IsLoopback(address);
 }

@@ -128,7 +128,8 @@ internal sealed class PolicyReport(MeshView view, EgressStatus egress, RecordedC
         let rules = container.Labels?.Outside
         where rules is not null
         let guarded = egress.Inbound.Containers.FirstOrDefault(one => one.Endpoints.Contains(container.Endpoints[0]))
-        let ports = (guarded?.Published ?? []).Select(port => OutsideWay.Published($"{port.OnHost}", rules))
+        let ports = (guarded?.Published ?? [])
+            .Select(port => OutsideWay.Published(port.OnHost, port.InContainer, rules))
         select Row("", container.Name) with
         {
             LetsIn = [.. rules.Rules.Select(rule => rule.ToString())],

@@ -10,6 +10,8 @@ public sealed record PublishedPort(string Protocol, IPAddress? HostAddress, usho
 
     public PortRange OnHost => new(Protocol, HostPort, HostPort);
 
+    public PortRange InContainer => new(Protocol, ContainerPort, ContainerPort);
+
     /// <summary>On all of the host's addresses, or all of one family.</summary>
     public bool IsOnAll =>
         HostAddress is null || HostAddress.Equals(IPAddress.Any) || HostAddress.Equals(IPAddress.IPv6Any);
