@@ -68,6 +68,8 @@ public static class ProblemRegistry
     public static ImmutableArray<ProblemCause> Causes { get; } =
     [
         new(MemberProblems.ShutDown, [MemberProblems.Unreachable, PathProblems.NoPath]) { IsPerSubject = true },
+        // Its advice is about firewalls and clear text, which is wrong for a host that is off.
+        new(MemberProblems.Unreachable, [PathProblems.NoPath]) { IsPerSubject = true },
         new(EpochProblems.RemovalUndecided, [MemberProblems.Unreachable]) { IsPerSubject = true },
         new(EpochProblems.RemovalPending, [MemberProblems.Unreachable, EpochProblems.HostRemoved]) { IsPerSubject = true },
         new(MeshProblems.Quarantined, [.. RefusedByMesh, DriverProblems.EndpointWithheld, DriverProblems.OverlayPending, ContainerProblems.NotUpdated]),
@@ -82,7 +84,7 @@ public static class ProblemRegistry
         // The link is that of the container, which the cause names.
         new(DockerProblems.CutOff, [DriverProblems.UnknownLink]),
         new(DockerProblems.CutOff, [LabelProblems.IngressWithoutNetwork]) { IsPerSubject = true },
-        new(MeshProblems.Removed, [ContainerProblems.NotUpdated]),
+        new(MeshProblems.Removed, [ContainerProblems.NotUpdated, PathProblems.NoPath]),
         // A removed host no longer hears how these go on.
         new(MeshProblems.Removed, [EpochProblems.RemovalPending, KeyProblems.HostsAway]),
         new(MeshProblems.Removed, [.. RefusedByMesh, MemberProblems.Unreachable, MemberProblems.NoOpenHost, KeyProblems.LeftOut, KeyProblems.HostLockedOut]),

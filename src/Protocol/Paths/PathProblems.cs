@@ -32,6 +32,8 @@ public static class PathProblems
             from peer in status.Peers
             where peer.Value.Kind == PathKind.None && (paths.IsTooOld(peer.Key) || !silent.Contains(peer.Key))
             let name = view.Nodes[peer.Key].Name
-            select NoPath.Raise(name, (host: name, reason: peer.Value.Error));
+            // A host that is too old cannot gossip either, and that problem must not hide the reason.
+            let subject = paths.IsTooOld(peer.Key) ? $"version {name}" : name
+            select NoPath.Raise(subject, (host: name, reason: peer.Value.Error));
     }
 }

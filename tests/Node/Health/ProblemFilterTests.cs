@@ -7,6 +7,7 @@ using MeshNet.Node.Wiring;
 using MeshNet.Protocol.Epochs;
 using MeshNet.Protocol.Membership;
 using MeshNet.Protocol.Mesh;
+using MeshNet.Protocol.Paths;
 
 namespace MeshNet.Node.Tests.Health;
 
@@ -42,6 +43,15 @@ public sealed class ProblemFilterTests : IDisposable
     [Fact]
     public void A_cause_about_one_host_hides_nothing_about_another() =>
         Assert.Equal(["host-unreachable b", "removal-pending a"], Shown(Unreachable("a"), Unreachable("b"), EpochProblems.RemovalPending.Raise("a", "waits")));
+
+    [Fact]
+    public void A_host_that_is_off_gets_no_advice_about_firewalls_and_clear_text()
+    {
+        Assert.Equal(["no-path b", "host-unreachable a"], Shown(Unreachable("a"), NoPath("a"), NoPath("b")));
+
+        static Problem NoPath(string host) =>
+            (PathProblems.NoPath with { Delay = TimeSpan.Zero }).Raise(host, (host, "allow UDP port 7949"));
+    }
 
     [Fact]
     public void An_announced_problem_is_a_notice_and_is_not_shown_beside_itself()
