@@ -286,7 +286,7 @@ public sealed class RemovalService(MeshContext context, EpochCoordinator coordin
 
     private string NoMajority(PendingRemoval wanted)
     {
-        string names = string.Join(", ", wanted.Targets.Select(TitleOf));
+        string names = string.Join(", ", wanted.Targets.Select(TitleOf).Distinct());
         if (context.Epochs.Current is null)
         {
             return $"{names} cannot be removed: this host does not know the mesh's voters yet; try again when 'meshnet status' shows other hosts";
