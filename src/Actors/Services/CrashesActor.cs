@@ -25,7 +25,8 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     private readonly ProblemReporter _problems = new(Context.System);
 
     /// <summary>By container id and network. Docker removes the endpoints before it reports an exit.</summary>
-    private readonly Dictionary<string, SortedDictionary<string, EndpointView>> _endpoints = [];
+    private readonly SortedDictionary<string, SortedDictionary<string, EndpointView>> _endpoints =
+        new(StringComparer.Ordinal);
 
     /// <summary>The newest first.</summary>
     private List<CrashedContainer> _crashed = [];
