@@ -50,7 +50,8 @@ public sealed record RunHistory
 
     internal RunHistory After(EngineEvent happened, int? stopSignal, TimeSpan now) => happened.Kind switch
     {
-        EngineEventKind.ContainerStarted => this with { Transitions = Transitions + 1, RunsSince = now },
+        EngineEventKind.ContainerStarted =>
+            this with { Transitions = Transitions + 1, RunsSince = now, SignalledAt = null },
         EngineEventKind.ContainerSignalled when IsStop(happened.Signal, stopSignal) => this with { SignalledAt = now },
         EngineEventKind.ContainerDied => this with
         {
@@ -60,7 +61,9 @@ public sealed record RunHistory
             RestartsSince = IsSteady(now) ? null : RestartsSince,
             SignalledAt = null,
         },
-        EngineEventKind.ContainerStopped => this with { Exit = new(now, ErrorCode: 0), SignalledAt = null },
+
+        // Docker reports a stop before or after the exit.
+        EngineEventKind.ContainerStopped => this with { Exit = new(now, ErrorCode: 0), SignalledAt = now },
         EngineEventKind.NetworkConnected or EngineEventKind.NetworkDisconnected or EngineEventKind.ContainerRenamed =>
             this with { Edits = Edits + 1 },
         _ => this,
