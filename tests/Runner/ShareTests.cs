@@ -49,7 +49,7 @@ public sealed class ShareTests : IDisposable
     [InlineData(1, "OtherNatTests", "NatTests")]
     [InlineData(2, "OtherNatTests", "KeyTests PortTests")]
     [InlineData(2, "NatTests,KeyTests.One", "PortTests")]
-    public async Task A_half_leaves_out_every_second_class_unless_its_long_tests_run(int half, string longs, string left)
+    public async Task A_half_leaves_out_every_second_class_without_long_tests(int half, string longs, string left)
     {
         _checkout.Write("tests/Lab/Ports/PortTests.cs", "[Fact]");
         IEnumerable<string> others = left.Split(' ').Select(name => $"FullyQualifiedName!~.{name}.");
