@@ -40,6 +40,16 @@ internal sealed class ThreeHosts : IDisposable
         foreach (int host in s_all)
         {
             Assert.Empty(Connect(host, Tunnel(host)).Faults);
+        }
+
+        // One end dials, as in a daemon. Flooded frames would make both dial, and handshakes that cross both fail.
+        foreach (int host in new[] { A, B })
+        {
+            InTunnel(host, "ping", "-c", "1", "-W", "10", $"{Vtep(R)}");
+        }
+
+        foreach (int host in s_all)
+        {
             Networks[host].Apply(Plan(host));
             Networks[host].CreateContainerLink(TwoHosts.Local(host), Containers[host].Namespace, "eth0");
             Assert.Empty(Networks[host].Apply(Plan(host)).Faults);
