@@ -122,6 +122,25 @@ public sealed class FreshnessTests(Browser browser) : IClassFixture<Browser>, IA
     }
 
     [BrowserFact]
+    public async Task A_broken_path_that_no_host_has_reported_is_probed_again_soon()
+    {
+        int probes = 0;
+        await using MadeUpMesh blocked = await MadeUpMesh.StartAsync(hosts: 3, containers: 12, isHealthy: true);
+        blocked.IsWireGuardBlocked = true;
+        _page = await browser.OpenAsync(blocked);
+        await _page.RouteAsync("**/survey/problems", route => route.FulfillAsync(new() { Body = "[]" }));
+        await _page.ReloadAsync();
+
+        // A page that has just been opened probes each of the three hosts up to twice, whatever it finds.
+        await _page.WaitForResponseAsync(
+            response => response.Url.Contains("/survey/ways/", StringComparison.Ordinal) && ++probes == 7);
+        await Expect(Paths).ToHaveTextAsync("2 broken paths");
+
+        blocked.IsWireGuardBlocked = false;
+        await Expect(Paths).ToHaveTextAsync("All 3 paths are open");
+    }
+
+    [BrowserFact]
     public async Task A_silent_host_is_never_counted_below_no_problems()
     {
         await _page.EvaluateAsync("""

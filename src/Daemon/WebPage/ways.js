@@ -96,6 +96,11 @@ export class Ways {
       }
 
       this.#take(host, rows, new Set(hosts().map(other => other.Id)));
+      if ([...this.#tried.values()].some(way => way.one === host && way.lost.length > 0)) {
+        // A short fault may end before any host reports it, and then no report says that it has ended.
+        this.#doubted.add(host);
+      }
+
       changed();
     }
   }
