@@ -73,12 +73,8 @@ public static class ManagementRoutes
             .Describe("Runs the checks of meshnet doctor, which takes some seconds");
         Get(routes, "/meshnet/config", ModelJson.Default.SettingRowArray, _ => Task.FromResult(control.Settings()))
             .Describe("Lists the effective settings, without secrets");
-        Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, async context =>
-        {
-            MeshView view = await control.ViewAsync(context.RequestAborted);
-            IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
-            return TraceSearch.FindEnds(view, Value(context, "from"), Value(context, "to"), features);
-        })
+        Get(routes, "/meshnet/trace/{from}/{to}", ModelJson.Default.TraceEnds, context =>
+            TraceEndsQuery.FindAsync(control, Value(context, "from"), Value(context, "to"), context.RequestAborted))
             .Describe("Resolves the two containers of a trace", RouteParameter.From, RouteParameter.To);
         Get(routes, "/meshnet/trace/{from}/{to}/half", ModelJson.Default.TraceHalf, context =>
             control.TraceAsync(Value(context, "from"), Value(context, "to"), context.RequestAborted))

@@ -88,11 +88,9 @@ internal sealed class MeshWideQuery(IMeshControl control) : IDisposable
 
     private async Task<TraceReport> TraceAsync(string from, string to, CancellationToken cancellation)
     {
-        MeshView view = await control.ViewAsync(cancellation);
-        IFeatureTrace[] features = DaemonFeature.TracesOf(control.Features);
-        TraceEnds ends = TraceSearch.FindEnds(view, from, to, features);
+        TraceEnds ends = await TraceEndsQuery.FindAsync(control, from, to, cancellation);
         TraceHosts hosts = new(control.Hosts, cancellation);
-        return await TraceRun.FollowAsync(ends, hosts, features);
+        return await TraceRun.FollowAsync(ends, hosts, DaemonFeature.TracesOf(control.Features));
     }
 
     private sealed class TraceHosts(IMeshHosts hosts, CancellationToken cancellation) : ITraceHosts

@@ -10,7 +10,9 @@ namespace MeshNet.Daemon.Http;
 /// <summary>Maps routes that take and answer JSON.</summary>
 public static class JsonRoutes
 {
-    public static string Value(HttpContext context, string key) => (string?)context.GetRouteValue(key) ?? "";
+    /// <remarks>Routing decodes every escape of a path segment but that of the slash.</remarks>
+    public static string Value(HttpContext context, string key) =>
+        ((string?)context.GetRouteValue(key) ?? "").Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     /// <param name="query">The only query parameter allowed.</param>
     public static IEndpointConventionBuilder Get<T>(

@@ -17,6 +17,11 @@ public static class TraceCheck
         .. ClientSteps.Policy(to.Half, from.Half),
     ];
 
+    /// <summary>The fault of a host that was asked and did not answer.</summary>
+    public static Problem NoReportFrom(TraceEnd host, string error) => host.NodeDead
+        ? TraceProblems.HostDead.Raise(host.Node, host.Node)
+        : TraceProblems.HostSilent.Raise(host.Node, ("", host.Node, error));
+
     /// <summary>Out of the container, through its host, and on to the underlay.</summary>
     private static IEnumerable<TraceStep> Leave(TraceAnswer from, TraceAnswer to)
     {

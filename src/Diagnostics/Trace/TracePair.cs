@@ -17,8 +17,5 @@ public sealed record TracePair(NetworkView Network, EndpointView From, EndpointV
     public static string NameOf(MeshView view, NodeId node) => view.Nodes.GetValueOrDefault(node)?.Name ?? node.ToShortString();
 
     public static TraceEnd Show(MeshView view, EndpointView endpoint) =>
-        new(endpoint.Id.ToString(), NameOf(endpoint), NameOf(view, endpoint.Owner), endpoint.Owner == view.Self, endpoint.Owner.ToString())
-        {
-            NodeDead = endpoint.IsOnDeadHost,
-        };
+        new(endpoint.Id.ToString(), NameOf(endpoint), NameOf(view, endpoint.Owner), endpoint.Owner == view.Self, endpoint.Owner.ToString());
 }

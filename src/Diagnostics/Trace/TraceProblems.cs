@@ -233,7 +233,7 @@ public static class TraceProblems
 
     public static readonly ProblemType<string> HostDead = new(
         MemberProblems.Unreachable,
-        "{host} is unreachable: it did not report its state, and its container does not answer",
+        "{host} is unreachable: it did not report its state, and this host counts it as dead",
         Remedy.Steps("check that this host is on and has its network, and then see 'meshnet status' there"));
 
     public static readonly ProblemType<(string host, string peer, string address)> SenderRefused = new(

@@ -41,11 +41,19 @@ public static class TraceSearch
     public static bool IsKnown(MeshView view, string text) => Matches(view, text).Length > 0;
 
     /// <returns>Null unless the text is an address that is in none of the mesh's networks.</returns>
-    public static IPAddress? FindOutsider(MeshView view, string text) =>
-        AddressText.Address(text) is { IsIPv4MappedToIPv6: false } address
-        && !view.Networks.Values.Any(network => !network.IsIpamOnly && network.Record.HolderOf(address) is not null)
-            ? address
-            : null;
+    /// <exception cref="ControlException">It is a range of addresses.</exception>
+    public static IPAddress? FindOutsider(MeshView view, string text)
+    {
+        if (IPNetwork.TryParse(text, out IPNetwork range))
+        {
+            throw ControlException.BadRequest($"{range} is a range: name one address, such as {range.BaseAddress}");
+        }
+
+        return AddressText.Address(text) is { IsIPv4MappedToIPv6: false } address
+            && !view.Networks.Values.Any(one => !one.IsIpamOnly && one.Record.HolderOf(address) is not null)
+                ? address
+                : null;
+    }
 
     /// <summary>All endpoints of a container, or of a service's containers.</summary>
     /// <exception cref="ControlException">There is none.</exception>

@@ -12,8 +12,6 @@ public sealed record TraceTarget(string Name, PortRange? Port)
     /// <exception cref="ControlException">What follows the colon is not one port.</exception>
     public static TraceTarget Parse(string text)
     {
-        // ASP.NET Core leaves a slash in a route's value escaped.
-        text = text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         int colon = text.LastIndexOf(':');
         bool hasPort = colon >= 0 && (colon == text.IndexOf(':', StringComparison.Ordinal) || text[colon - 1] == ']');
         return hasPort

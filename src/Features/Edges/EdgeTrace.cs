@@ -96,7 +96,7 @@ internal sealed class EdgeTrace : IFeatureTrace
 
     private static Problem? FaultOf(TraceEnd edge, EdgeRow? tunnel, string error) => tunnel switch
     {
-        null => TraceProblems.HostSilent.Raise(edge.Node, ("", edge.Node, error)),
+        null => TraceCheck.NoReportFrom(edge, error),
         { State: EdgeRow.Connected, ResolvedAddress: not null } => null,
         { State: "outdated" } => EdgeProblems.RulesMissing.Raise(edge.Name, edge.Name),
         { State: "blocked" } => EdgeProblems.NotForwarding.Raise(edge.Name, edge.Name),

@@ -65,7 +65,7 @@ internal sealed class EgressTrace : IFeatureTrace
         {
             null when error.Contains(EgressApi.Unresolved, StringComparison.Ordinal) =>
                 throw new CliException(error),
-            null => TraceProblems.HostSilent.Raise(from.Node, ("", from.Node, error)),
+            null => TraceCheck.NoReportFrom(from, error),
             { Bypass: { } bypass } => EgressProblems.NotEnforced.Raise(from.Name, (from.Name, bypass)),
             { Allowed: true } or { DryRun: true } => null,
             _ => EgressProblems.Denied.Raise(from.Name, (from.Name, $"{answer.To} on {answer.Port}", answer.Reason)),

@@ -102,7 +102,7 @@ internal sealed class IngressTrace : IFeatureTrace
             : row?.Error ?? "is not known there";
         Problem? fault = state switch
         {
-            _ when rows is null => TraceProblems.HostSilent.Raise(entry.Node, ("", entry.Node, error)),
+            _ when rows is null => TraceCheck.NoReportFrom(entry, error),
             "" => null,
             _ => PortFails.Raise(entry.Node, (row?.Port ?? $"{port}", entry.Node, state)),
         };

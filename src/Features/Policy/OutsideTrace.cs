@@ -41,7 +41,7 @@ internal sealed class OutsideTrace : IFeatureTrace
         (PolicyAnswer? answer, string error) = await hosts.AskAsync(ends.From, route, ModelJson.Default.PolicyAnswer);
         Problem? fault = answer switch
         {
-            null => TraceProblems.HostSilent.Raise(ends.From.Node, ("", ends.From.Node, error)),
+            null => TraceCheck.NoReportFrom(ends.From, error),
             { Allowed: true } or { DryRun: true } => null,
             _ => TraceProblems.PortDenied.Raise(server, (server, ends.Port!, client)),
         };

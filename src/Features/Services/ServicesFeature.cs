@@ -39,7 +39,7 @@ public static class ServicesFeature
                     reading,
                     $"{ServiceCommands.Route}/{{name}}",
                     ModelJson.Default.ServiceInspectionArray,
-                    call => services.InspectAsync(WithSlash(JsonRoutes.Value(call, "name")), call.RequestAborted))
+                    call => services.InspectAsync(JsonRoutes.Value(call, "name"), call.RequestAborted))
                 .Describe("Says who gets which container of a service, and why", s_name);
             JsonRoutes.Post(
                     writing,
@@ -48,12 +48,8 @@ public static class ServicesFeature
                     """{"Service": "shop/db", "Host": "docker-node2"}""",
                     services.UseAsync)
                 .Describe("Chooses the containers that a service's clients use");
-            JsonRoutes.Delete(writing, $"{ServiceCommands.ChoiceRoute}/{{name}}", (name, cancellation) =>
-                    services.ForgetAsync(WithSlash(name), cancellation))
+            JsonRoutes.Delete(writing, $"{ServiceCommands.ChoiceRoute}/{{name}}", services.ForgetAsync)
                 .Describe("Drops a service's choice, and what the mesh remembers of its removed containers", s_name);
         }
-
-        /// <summary>The server decodes everything in a path but the slash.</summary>
-        private static string WithSlash(string name) => name.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
     }
 }

@@ -78,6 +78,12 @@ public static class TraceCommand
 
     private static void Print(CliContext context, TextWriter output, TraceReport report)
     {
+        // What is well on the way to a dead host would only hide the cause.
+        if (report.Fault?.Code == TraceProblems.HostDead.Code)
+        {
+            return;
+        }
+
         if (!report.Halves.IsEmpty)
         {
             PrintContainers(output, report, context.IsTerminal(output));

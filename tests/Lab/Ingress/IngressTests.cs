@@ -111,6 +111,11 @@ public sealed class IngressTests(DockerLab lab) : LabTest(lab)
         {
             await Eventually.Becomes("only web1 is asked", () => Ask(Node3, 10), names => names.Length == 10, TimeSpan.FromSeconds(30));
             Figures.Print($"ingress: a host that is cut off gets no connections after {Figures.Milliseconds(dead.Elapsed)}, at most");
+            await Eventually.Becomes(
+                "a trace to its port says first that the host is dead",
+                () => Node3.MeshNet("trace", $"{Node2.Name}:80"),
+                said => said.Stdout.Length == 0 && said.Stderr.Contains($"{Node2.Name} is unreachable: "),
+                TimeSpan.FromSeconds(40));
         }
         finally
         {

@@ -12,14 +12,17 @@ public sealed class MeshWideQueryTests : IAsyncLifetime
     private readonly TemporaryDirectory _directory = new();
     private readonly FakeHosts _hosts = new();
     private readonly HttpClient _client = new();
+    private FakeControl _control = null!;
     private ManagementServer? _server;
 
     public async Task InitializeAsync()
     {
+        _control = new() { Hosts = _hosts };
+        _control.Add(1, MemberStatus.Alive, "192.0.2.1:7947");
         _server = await ManagementServer.StartAsync(
             Path.Combine(_directory.Path, "cli.sock"),
             new(new IPEndPoint(IPAddress.Loopback, 0), IsReadOnly: true, Token: null),
-            new FakeControl { Hosts = _hosts },
+            _control,
             (_, _, _) => { });
         _client.BaseAddress = new Uri(_server.Urls.Single(url => url.Contains("127.0.0.1", StringComparison.Ordinal)));
     }
@@ -70,11 +73,32 @@ public sealed class MeshWideQueryTests : IAsyncLifetime
 
         TraceReport report = await Get("/meshnet/survey/trace/web/db", ModelJson.Default.TraceReport);
 
-        Assert.False(report.Works);
+        Assert.False(report.Works || report.Ends.To.NodeDead);
         Assert.Equal("node1 did not report its state: the kernel refuses", report.Fault!.What);
         Assert.Equal(report.Fault.What, report.Steps.Last().Fault!.What);
         using HttpResponseMessage unknown = await _client.GetAsync(new Uri("/meshnet/survey/trace/web/nobody", UriKind.Relative));
         Assert.Equal(HttpStatusCode.NotFound, unknown.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_ends_of_a_trace_are_marked_when_their_host_counts_as_dead()
+    {
+        _hosts.Answers["node1"] = null;
+        _control.Set(1, MemberStatus.Dead);
+
+        TraceReport report = await Get("/meshnet/survey/trace/web/db", ModelJson.Default.TraceReport);
+
+        Assert.True(report.Ends.From.NodeDead && report.Ends.To.NodeDead);
+    }
+
+    [Fact]
+    public async Task A_range_is_refused_as_a_sender_in_the_words_that_were_typed()
+    {
+        Uri route = new("/meshnet/survey/trace/203.0.113.0%2F24/web", UriKind.Relative);
+
+        using HttpResponseMessage answer = await _client.GetAsync(route);
+
+        Assert.Contains("203.0.113.0/24 is a range", await answer.Content.ReadAsStringAsync());
     }
 
     private static HostAnswer Status(params string[] problems)

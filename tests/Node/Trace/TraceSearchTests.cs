@@ -94,7 +94,7 @@ public sealed class TraceSearchTests
     [Theory]
     [InlineData("db", "db", "")]
     [InlineData("db:5432", "db", "5432/tcp")]
-    [InlineData("dns.demo:53%2FUDP", "dns.demo", "53/udp")]
+    [InlineData("dns.demo:53/UDP", "dns.demo", "53/udp")]
     [InlineData("fd00::53", "fd00::53", "")]
     [InlineData("[fd00::2]:80", "fd00::2", "80/tcp")]
     [InlineData(":8000", "", "8000/tcp")]
