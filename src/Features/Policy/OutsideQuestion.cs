@@ -34,7 +34,7 @@ public static class OutsideQuestion
         PolicyAnswer answer = new(
             network.Record.Name, $"{client}", name, $"{port.Protocol}/{port.First}", open.Length > 0, reason);
         bool isDryRun = view.AttributeOf(called.Owner, ConnectionsActor.HasHistory) == ConnectionsActor.DryRun;
-        return isDryRun && !answer.Allowed && ways.Any(way => way.Ports?.Contains(port) != false)
+        return isDryRun && !answer.Allowed && ways.Any(way => way.Leads(client, port))
             ? answer with { DryRun = true, Reason = reason + PolicyProblems.DryRunNote }
             : answer;
     }
@@ -50,10 +50,15 @@ public static class OutsideQuestion
     private static string WhyRefused(EndpointView called, IPAddress client, PortRange port, OutsideWay[] ways)
     {
         string name = TracePair.NameOf(called);
-        if (ways.All(way => way.Ports?.Contains(port) == false))
+        if (ways.Length == 0)
         {
-            return ways.Length == 0
-                ? $"{name} has no published port and no ingress port"
+            return $"{name} has no published port and no ingress port";
+        }
+
+        if (!ways.Any(way => way.Leads(client, port)))
+        {
+            return ways.Any(way => way.Ports?.Contains(port) == true)
+                ? $"that port of {name} is published only at an address of the other IP version"
                 : $"nothing leads from outside to that port of {name}, which has {Names(ways)}";
         }
 

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Policy;
@@ -10,6 +11,9 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
     /// <summary>The container's ports to which it leads; null if it leads to all, or that is not known.</summary>
     public PortRange? Ports { get; init; }
 
+    /// <summary>That of the host's address, if it is open at only one; null if it may be open in both.</summary>
+    public AddressFamily? Family { get; init; }
+
     public static IEnumerable<OutsideWay> Of(NetworkView network, EndpointView endpoint)
     {
         EndpointRecord record = endpoint.Record;
@@ -17,7 +21,7 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
         PublishedRange[] mappings = [.. PublishedRange.Parse(record.Labels.Find(ContainerLabels.Mappings) ?? "")];
         foreach (PublishedRange mapping in mappings.Where(one => !IsOnLoopback(one)))
         {
-            yield return Published(mapping.OnHost, mapping.InContainer, rules);
+            yield return Published(mapping.OnHost, mapping.InContainer, rules) with { Family = FamilyOf(mapping) };
         }
 
         // A host of 0.7.0 names no mappings, and a record has room for only so many.
@@ -47,8 +51,17 @@ internal sealed record OutsideWay(string Name, OutsideRules? Rules)
     public static OutsideWay Published(PortRange onHost, PortRange inContainer, OutsideRules? rules) =>
         new($"published port {onHost.Numbers}:{inContainer}", rules) { Ports = inContainer };
 
+    public bool Leads(IPAddress client, PortRange port) =>
+        Ports?.Contains(port) != false && (Family ?? client.AddressFamily) == client.AddressFamily;
+
     public bool Admits(IPAddress client, PortRange port) =>
-        Ports?.Contains(port) != false && (Rules is null || Rules.Find(client, port.Protocol, port.First) is not null);
+        Leads(client, port) && (Rules is null || Rules.Find(client, port.Protocol, port.First) is not null);
+
+    /// <summary>A record has 0.0.0.0 also for a port that is open in both families.</summary>
+    private static AddressFamily? FamilyOf(PublishedRange mapping) =>
+        IPAddress.TryParse(mapping.Address, out IPAddress? address) && !address.Equals(IPAddress.Any)
+            ? address.AddressFamily
+            : null;
 
     private static bool IsOnLoopback(PublishedRange mapping) =>
         IPAddress.TryParse(mapping.Address, out IPAddress? address) && IPAddress.IsLoopback(address);

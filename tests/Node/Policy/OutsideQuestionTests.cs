@@ -12,6 +12,8 @@ public sealed class OutsideQuestionTests
     [InlineData(Mappings, "80", true, "web has published port 8443:80/tcp")]
     [InlineData(Mappings, "8443", false, "to that port of web, which has published port 8443:80/tcp")]
     [InlineData(Mappings, "5432", false, "to that port of web, which has published port 8443:80/tcp")]
+    [InlineData("192.0.2.1 8443/tcp 80", "80", true, "web has published port 8443:80/tcp")]
+    [InlineData("[2001:db8::1] 8443/tcp 80", "80", false, "only at an address of the other IP version")]
     [InlineData("", "80", true, "published port 15432/tcp")]
     public void An_outsider_reaches_only_the_ports_that_a_mapping_leads_to(
         string mappings, string port, bool isAllowed, string reason)
