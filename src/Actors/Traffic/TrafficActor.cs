@@ -7,7 +7,7 @@ namespace MeshNet.Actors.Traffic;
 /// <param name="CountFor">How long other hosts' traffic goes on being counted for this reader's next question.</param>
 public sealed record GetTraffic(TimeSpan CountFor);
 
-/// <summary>Reads this host's traffic counters when it is asked, and does nothing otherwise.</summary>
+/// <summary>Reads this host's traffic counters when it is asked, and does nothing while nobody looks.</summary>
 public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
 {
     /// <summary>Readers share a reading for this long, so that no rate is that of a moment.</summary>
@@ -21,12 +21,15 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
     private TrafficReading? _last;
     private TimeSpan _countsUntil;
 
+    /// <summary>The kernel's first refusal since the last reading.</summary>
+    private string? _error;
+
     public TrafficActor(ITrafficKernel kernel, IActorRef mesh)
     {
         _kernel = kernel;
         _mesh = mesh;
-        Receive<MeshView>(view => _view = view);
-        Receive<LocalContainers>(containers => _containers = containers);
+        Receive<MeshView>(OnView);
+        Receive<LocalContainers>(OnContainers);
         Receive<GetTraffic>(OnGet);
         Receive<Unwatched>(_ => _kernel.StopCounting(_ => false));
     }
@@ -34,6 +37,8 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private bool IsCounting => Now < _countsUntil;
 
     protected override void PreStart()
     {
@@ -46,6 +51,39 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
     {
         Context.System.EventStream.Unsubscribe(Self);
         _kernel.StopCounting(_ => false);
+    }
+
+    /// <summary>A sender's bytes are taken while a view still says which host it is on.</summary>
+    private void OnView(MeshView view)
+    {
+        MeshView? former = _view;
+        _view = view;
+        if (former is null || !IsCounting)
+        {
+            return;
+        }
+
+        foreach (NetworkId changed in view.Networks.ChangedSince(former.Networks))
+        {
+            Count(changed, view, former);
+        }
+    }
+
+    /// <summary>An overlay comes with a host's first container on its network, and is counted from then on.</summary>
+    private void OnContainers(LocalContainers containers)
+    {
+        LocalContainers former = _containers;
+        _containers = containers;
+        if (_view is not { } view || !IsCounting)
+        {
+            return;
+        }
+
+        HashSet<NetworkRecord> changed = [.. containers.ChangedSince(former).SelectMany(one => one.Networks)];
+        foreach (NetworkView network in view.Networks.Values.Where(one => changed.Contains(one.Record)))
+        {
+            Count(network.Id, view);
+        }
     }
 
     private void OnGet(GetTraffic request)
@@ -66,11 +104,10 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
 
     private TrafficReading Read()
     {
-        List<string> errors = [];
         List<ContainerBytes> containers = [];
         foreach (LocalContainer container in _containers.All.Where(one => one is { ProcessId: > 0, Name.Length: > 0 }))
         {
-            Try(errors, () =>
+            Try(() =>
             {
                 if (_kernel.ReadInterfaces(container.ProcessId!.Value) is var (received, sent))
                 {
@@ -79,27 +116,39 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
             });
         }
 
-        ImmutableArray<PeerBytes> peers = _view is { } view ? ReadPeers(view, errors) : [];
-        return new(Now, [.. containers], peers) { Error = errors.FirstOrDefault() };
+        ImmutableArray<PeerBytes> peers = _view is { } view ? ReadPeers(view) : [];
+        TrafficReading reading = new(Now, [.. containers], peers) { Error = _error };
+        _error = null;
+        return reading;
     }
 
-    private ImmutableArray<PeerBytes> ReadPeers(MeshView view, List<string> errors)
+    private ImmutableArray<PeerBytes> ReadPeers(MeshView view)
     {
         _kernel.StopCounting(network => network is not { } id || view.Networks.ContainsKey(id));
-        foreach (NetworkView network in view.Networks.Values.Where(one => !one.IsIpamOnly))
+        foreach (NetworkId network in view.Networks.Keys)
         {
-            Try(errors, () => Add(network.Id, network.Endpoints.Values.Select(one => (one.Mac, one.Owner))));
+            Count(network, view);
         }
 
         HostPaths paths = new(view);
         IEnumerable<NodeId> others = view.Nodes.Keys.Where(host => host != view.Self);
-        Try(errors, () => Add(null, others.Select(host => (TransitPlan.MacOf(paths.AddressesOf(host).Source), host))));
+        Try(() => Add(null, others.Select(host => (TransitPlan.MacOf(paths.AddressesOf(host).Source), host))));
         foreach (NodeId gone in _received.Keys.Except(others).ToArray())
         {
             _received.Remove(gone);
         }
 
         return [.. _received.Select(one => new PeerBytes(one.Key, view.Nodes[one.Key].Name, new(one.Value)))];
+    }
+
+    /// <param name="views">Those that may know a sender, the newest first.</param>
+    private void Count(NetworkId id, params MeshView[] views)
+    {
+        NetworkView[] known = [.. views.Select(view => view.Networks.GetValueOrDefault(id)).OfType<NetworkView>()];
+        if (known is [{ IsIpamOnly: false }, ..])
+        {
+            Try(() => Add(id, known.SelectMany(one => one.Endpoints.Values).Select(one => (one.Mac, one.Owner))));
+        }
     }
 
     private void Add(NetworkId? network, IEnumerable<(MacAddress Mac, NodeId Host)> senders)
@@ -117,7 +166,7 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
         }
     }
 
-    private static void Try(List<string> errors, Action read)
+    private void Try(Action read)
     {
         try
         {
@@ -125,7 +174,7 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
         }
         catch (IOException refusal)
         {
-            errors.Add(refusal.Message);
+            _error ??= refusal.Message;
         }
     }
 

@@ -27,8 +27,9 @@ internal sealed class TrafficKernel(OverlayHost host) : ITrafficKernel
         string path = Path.Combine(host.NamespaceDirectory, $"{network}");
         if (!NamespaceFile.IsNamespace(path))
         {
+            Dictionary<MacAddress, long> last = CounterOf(network)?.Take() ?? [];
             StopCounting(other => other != network);
-            return new Dictionary<MacAddress, long>();
+            return last;
         }
 
         using NetworkNamespace overlay = NetworkNamespace.Open(path);
@@ -45,9 +46,11 @@ internal sealed class TrafficKernel(OverlayHost host) : ITrafficKernel
         _counters.RemoveAll(one => !isKept(one.Network));
     }
 
+    private SenderCounter? CounterOf(NetworkId? network) => _counters.Find(one => one.Network == network).Counter;
+
     private Dictionary<MacAddress, long> Take(NetworkId? network, NetworkNamespace inside, string[] links)
     {
-        SenderCounter? counter = _counters.Find(one => one.Network == network).Counter;
+        SenderCounter? counter = CounterOf(network);
         if (counter is null)
         {
             counter = new();

@@ -69,6 +69,24 @@ public sealed class TrafficTests(DockerLab lab) : LabTest(lab)
         await HasCounted("closed", "plain2", before, 2000 * 1400);
     }
 
+    /// <summary>Between the two scrapes, the first host's overlay comes and goes, and so does the server.</summary>
+    [Fact]
+    public async Task Containers_that_come_and_go_between_two_scrapes_are_counted()
+    {
+        await CreateNetworkEverywhere("brief");
+        long[] before = await Read("job", "brief2");
+
+        await Serve("brief");
+        string job = "for i in $(seq 100); do sleep 0.2; wget -q -O /dev/null http://brief2/file && exit; done; exit 1";
+        _ = (await Node1.Docker("run", "--rm", "--network", "brief", "lab", "sh", "-c", job)).Output;
+        _ = (await Node2.Docker("rm", "--force", "brief2")).Output;
+        await Eventually.Prints(
+            "both have ended", () => Node1.MeshNet("endpoint", "ls"), text => !text.Contains("brief"));
+
+        await Eventually.Becomes(
+            "the download is counted", async () => (await Read("job", "brief2"))[2] - before[2], sum => sum > Bytes);
+    }
+
     private async Task Serve(string network)
     {
         string server = $"head -c {Bytes} /dev/zero >/tmp/file; touch /tmp/small; exec httpd -f -h /tmp";
