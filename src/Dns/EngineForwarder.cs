@@ -1,3 +1,4 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Ingress;
 using MeshNet.Linux.Namespaces;
 
@@ -88,7 +89,7 @@ internal sealed class EngineForwarder(NetworkNamespace sandbox) : IForwarder, ID
             }
 
             Socket socket = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Dgram);
-            SandboxSockets.MakeRoomForBursts(socket);
+            socket.MakeRoomForBursts();
             await socket.ConnectAsync(new IPEndPoint(Address, port), cancellation);
             DatagramChannel channel = new(socket);
             Volatile.Write(ref _channel, channel);

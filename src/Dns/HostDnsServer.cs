@@ -1,3 +1,4 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Protocol.Dns;
 
@@ -24,7 +25,7 @@ public sealed class HostDnsServer : IDisposable
         try
         {
             _socket.Bind(address);
-            SandboxSockets.MakeRoomForBursts(_socket);
+            _socket.MakeRoomForBursts();
             _listener.Bind(address);
             _listener.Listen();
             _datagrams.Begin(shared.Loop);

@@ -1,7 +1,7 @@
+using MeshNet.Linux.Host;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Netlink;
-using Tmds.Linux;
 
 namespace MeshNet.Dns;
 
@@ -10,9 +10,6 @@ internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDispo
 {
     private const int LoopbackIndex = 1;
     private const int ListenBacklog = 1024;
-
-    /// <summary>The kernel doubles it, and charges about 1 kB for each datagram. Its default holds only about 250 queries.</summary>
-    private const int ReceiveBufferBytes = 1024 * 1024;
 
     private static readonly IPEndPoint AnyPort = new(ReservedRange.ContainerDns, 0);
 
@@ -34,7 +31,7 @@ internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDispo
         try
         {
             datagrams.Bind(AnyPort);
-            MakeRoomForBursts(datagrams);
+            datagrams.MakeRoomForBursts();
             listener = sandbox.CreateSocket(AddressFamily.InterNetwork, SocketType.Stream);
             listener.Bind(AnyPort);
             listener.Listen(ListenBacklog);
@@ -45,19 +42,6 @@ internal sealed class SandboxSockets(Socket datagrams, Socket listener) : IDispo
             datagrams.Dispose();
             listener?.Dispose();
             throw new IOException($"listen on {AnyPort.Address}: {exception.Message}", exception);
-        }
-    }
-
-    public static void MakeRoomForBursts(Socket datagrams)
-    {
-        try
-        {
-            datagrams.SetRawSocketOption(LibC.SOL_SOCKET, LibC.SO_RCVBUFFORCE, BitConverter.GetBytes(ReceiveBufferBytes));
-        }
-        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AccessDenied)
-        {
-            // In a user namespace, net.core.rmem_max is the limit.
-            datagrams.ReceiveBufferSize = ReceiveBufferBytes;
         }
     }
 

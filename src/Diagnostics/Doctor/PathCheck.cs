@@ -23,7 +23,9 @@ public static class PathCheck
             yield return DoctorProblems.GossipTcpBlocked.Raise(host, (host, address: peer.Address, error, commands: ForEveryFirewall(new("tcp", ports.Gossip))));
         }
 
-        foreach (Problem problem in peer.Paths is { Stream: true } paths ? Paths(peer, paths, ports, input) : [])
+        // A daemon that has not reported may not have sent its packets either.
+        PathRow? reported = peer.Paths is { Stream: true, VxlanOut: not null } ? peer.Paths : null;
+        foreach (Problem problem in reported is null ? [] : Paths(peer, reported, ports, input))
         {
             yield return problem;
         }

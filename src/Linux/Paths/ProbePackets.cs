@@ -112,6 +112,8 @@ public static class ProbePackets
                 socket.Receive(packet, SocketFlags.None, out SocketError _);
             }
 
+            // All hosts answer a port test at the same time.
+            socket.MakeRoomForBursts();
             return socket;
         }
         catch

@@ -2,10 +2,11 @@ namespace MeshNet.Messages;
 
 /// <summary>Sent by a node that probes which paths to another node are open.</summary>
 /// <param name="ProbeId">Shared by all messages of one probe, including its packet to the VXLAN port.</param>
-/// <param name="PaddingBytes">Makes the message too large for a datagram, which forces it onto TCP.</param>
-public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) : IWireMessage
+public sealed record PathAsk(ulong ProbeId, PathStage Stage) : IWireMessage
 {
     public WireType Type => WireType.PathAsk;
+
+    public bool NeedsStream => Stage == PathStage.Prepare;
 
     /// <summary>What is probed, in the stages from <see cref="PathStage.Offer"/> on.</summary>
     public ProbePath Path { get; init; }
@@ -14,7 +15,7 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
     {
         writer.UInt64(ProbeId);
         writer.Byte((byte)Stage);
-        writer.Bytes(new byte[PaddingBytes]);
+        writer.Bytes([]);
         if (Stage >= PathStage.Offer)
         {
             writer.Byte((byte)Path);
@@ -23,7 +24,10 @@ public sealed record PathAsk(ulong ProbeId, PathStage Stage, int PaddingBytes) :
 
     public static PathAsk Read(ref WireReader reader)
     {
-        PathAsk ask = new(reader.UInt64(), (PathStage)reader.Byte(), reader.Bytes().Length);
+        PathAsk ask = new(reader.UInt64(), (PathStage)reader.Byte());
+
+        // The format has a field for padding.
+        reader.Bytes();
         return ask.Stage >= PathStage.Offer ? ask with { Path = (ProbePath)reader.Byte() } : ask;
     }
 }
@@ -37,10 +41,11 @@ public sealed record PathAnswer(
     PathStage Stage,
     bool DatagramHeard,
     bool VxlanHeard,
-    int PaddingBytes,
     DateTimeOffset? Clock) : IWireMessage
 {
     public WireType Type => WireType.PathAnswer;
+
+    public bool NeedsStream => Stage is PathStage.Ready or PathStage.Report;
 
     public void Write(WireWriter writer)
     {
@@ -48,20 +53,21 @@ public sealed record PathAnswer(
         writer.Byte((byte)Stage);
         writer.Boolean(DatagramHeard);
         writer.Boolean(VxlanHeard);
-        writer.Bytes(new byte[PaddingBytes]);
+        writer.Bytes([]);
         if (Clock is { } clock)
         {
             writer.UInt64((ulong)clock.ToUnixTimeMilliseconds());
         }
     }
 
-    public static PathAnswer Read(ref WireReader reader) => new(
-        reader.UInt64(),
-        (PathStage)reader.Byte(),
-        reader.Boolean(),
-        reader.Boolean(),
-        reader.Bytes().Length,
-        reader.AtEnd ? null : ReadClock(ref reader));
+    public static PathAnswer Read(ref WireReader reader)
+    {
+        PathAnswer answer = new(reader.UInt64(), (PathStage)reader.Byte(), reader.Boolean(), reader.Boolean(), null);
+
+        // The format has a field for padding.
+        reader.Bytes();
+        return reader.AtEnd ? answer : answer with { Clock = ReadClock(ref reader) };
+    }
 
     private static DateTimeOffset ReadClock(ref WireReader reader)
     {

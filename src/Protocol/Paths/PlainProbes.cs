@@ -178,5 +178,5 @@ internal sealed class PlainProbes(ProbeContext context)
     }
 
     private void Add(PathEffect effect, PlainPath path, ulong id, PathStage stage) =>
-        context.Add(effect with { Then = (path.Target.Peer, new PathAsk(id, stage, PaddingBytes: 0) { Path = path.Target.Path }) });
+        context.Add(effect with { Then = (path.Target.Peer, new PathAsk(id, stage) { Path = path.Target.Path }) });
 }

@@ -6,19 +6,13 @@ namespace MeshNet.Protocol.Paths;
 /// </summary>
 internal sealed class PortProbes(ProbeContext context, LinkContext links)
 {
-    /// <summary>Larger than any datagram, which forces the message onto TCP.</summary>
-    private const int StreamPaddingBytes = 70_000;
-
-    /// <summary>Gossip with a host behind NAT never uses TCP. This is enough for its acknowledged segments, and spares the relay.</summary>
-    private const int SegmentsPaddingBytes = 2_000;
-
-    private const int IncomingMax = 64;
+    /// <summary>In <c>meshnet doctor --all</c>, every other host tests this one at the same time.</summary>
+    private const int IncomingMax = 128;
 
     /// <summary>Tests that wait for their turn, because a peer takes part in one test of this host at a time.</summary>
     private const int WaitingMax = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
 
     private readonly SortedDictionary<NodeId, IncomingPortTest> _incoming = [];
 
@@ -51,7 +45,7 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
         _run.EndsAt = _run.IsComplete ? context.Now : context.Now + Timeout;
         foreach (NodeId peer in wanted.Peers.Keys)
         {
-            Send(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare, PaddingFor(peer)));
+            Send(peer, new PathAsk(wanted.ProbeId, PathStage.Prepare));
         }
     }
 
@@ -67,7 +61,7 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
                 break;
             case PathAnswer { Stage: PathStage.Ready } answer when _run?.Listener.ProbeId == answer.ProbeId:
                 _run.Ready(from, answer.Clock, context.Now);
-                Send(from, new PathAsk(answer.ProbeId, PathStage.Datagram, PaddingBytes: 0));
+                Send(from, new PathAsk(answer.ProbeId, PathStage.Datagram));
                 SendPackets(from, _run.AddressOf(from), answer.ProbeId);
                 break;
             case PathAnswer answer when _run?.Listener.ProbeId == answer.ProbeId:
@@ -111,7 +105,7 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
             _incoming.Remove(listener.Peer);
             Add(new PathEffect.StopListening(listener));
             bool hasArrived = captured.Sources.Contains(incoming.Address);
-            Send(listener.Peer, new PathAnswer(listener.ProbeId, PathStage.Report, incoming.DatagramHeard, hasArrived, PaddingFor(listener.Peer), Clock: null));
+            Send(listener.Peer, new PathAnswer(listener.ProbeId, PathStage.Report, incoming.DatagramHeard, hasArrived, Clock: null));
         }
     }
 
@@ -151,9 +145,9 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
             Add(new PathEffect.StopListening(former.Listener));
         }
 
-        _incoming[from] = new(address, Listen(from, address, probeId)) { ReportAt = context.Now + ReportDelay };
-        Send(from, new PathAnswer(probeId, PathStage.Ready, false, false, PaddingFor(from), timeOfDay));
-        Send(from, new PathAnswer(probeId, PathStage.Datagram, false, false, PaddingBytes: 0, Clock: null));
+        _incoming[from] = new(address, Listen(from, address, probeId)) { ReportAt = context.Now + PortTest.ReportDelay };
+        Send(from, new PathAnswer(probeId, PathStage.Ready, false, false, timeOfDay));
+        Send(from, new PathAnswer(probeId, PathStage.Datagram, false, false, Clock: null));
         SendPackets(from, address, probeId);
     }
 
@@ -166,8 +160,6 @@ internal sealed class PortProbes(ProbeContext context, LinkContext links)
         : AreOpen(from) ? source : null;
 
     private bool AreOpen(NodeId peer) => View is not { } view || (new HostPaths(view) is var hosts && hosts.IsOpen(view.Self) && hosts.IsOpen(peer));
-
-    private int PaddingFor(NodeId peer) => AreOpen(peer) ? StreamPaddingBytes : SegmentsPaddingBytes;
 
     /// <param name="to">Null for a pair that is not plain, which gets none.</param>
     private void SendPackets(NodeId peer, IPAddress? to, ulong probeId)

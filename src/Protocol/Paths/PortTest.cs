@@ -4,6 +4,12 @@ namespace MeshNet.Protocol.Paths;
 /// <param name="began">The time of day.</param>
 internal sealed class PortTest(ulong request, TestPorts wanted, ListenerId listener, DateTimeOffset began, TimeSpan beganMonotonic)
 {
+    /// <summary>How long a peer listens before it reports.</summary>
+    public static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>The peers that may have stopped listening before this host's packets arrived.</summary>
+    private readonly SortedSet<NodeId> _late = [];
+
     private readonly SortedDictionary<NodeId, PortReport> _reports = new(wanted.Peers.Keys.ToDictionary(
         peer => peer, peer => new PortReport(peer, Stream: false, DatagramIn: false, DatagramOut: null, VxlanIn: false, VxlanOut: null, Clock: null)));
 
@@ -22,15 +28,29 @@ internal sealed class PortTest(ulong request, TestPorts wanted, ListenerId liste
     public IPAddress? AddressOf(NodeId peer) => wanted.Peers.GetValueOrDefault(peer);
 
     /// <summary>Records that a peer is listening, with the time it read between request and reply.</summary>
-    public void Ready(NodeId peer, DateTimeOffset? clock, TimeSpan monotonicNow) => Change(peer, report => report with
+    public void Ready(NodeId peer, DateTimeOffset? clock, TimeSpan monotonicNow)
     {
-        Stream = true,
-        Clock = clock is { } there ? ClockOffset.Of(began, there, monotonicNow - beganMonotonic) : null,
-    });
+        TimeSpan waited = monotonicNow - beganMonotonic;
+        if (waited > ReportDelay * 0.75)
+        {
+            _late.Add(peer);
+        }
 
-    public void Heard(NodeId peer, PathAnswer answer) => Change(peer, report => answer.Stage == PathStage.Report
-        ? report with { DatagramOut = answer.DatagramHeard, VxlanOut = answer.VxlanHeard }
-        : report with { DatagramIn = true });
+        Change(peer, report => report with
+        {
+            Stream = true,
+            Clock = clock is { } there ? ClockOffset.Of(began, there, waited) : null,
+        });
+    }
+
+    public void Heard(NodeId peer, PathAnswer answer) => Change(peer, report => answer.Stage switch
+    {
+        not PathStage.Report => report with { DatagramIn = true },
+
+        // What a late peer has missed may have come after its report.
+        _ when _late.Contains(peer) && !(answer.DatagramHeard && answer.VxlanHeard) => report,
+        _ => report with { DatagramOut = answer.DatagramHeard, VxlanOut = answer.VxlanHeard },
+    });
 
     public void Captured(IReadOnlyList<IPAddress> sources)
     {

@@ -46,9 +46,9 @@ public sealed class OnDemandProbeTests : ActorTestKit
     [Fact]
     public void A_datagram_that_is_lost_on_its_way_out_is_told_from_one_that_is_lost_on_its_way_in()
     {
-        _wire.Loses = (_, message) => message is PathAsk { PaddingBytes: 0 };
+        _wire.Loses = (_, message) => message is PathAsk { NeedsStream: false };
         Assert.Equal(new PortReport(Second.Id, true, DatagramIn: true, DatagramOut: false, true, true, NoOffset), Try());
-        _wire.Loses = (_, message) => message is PathAnswer { PaddingBytes: 0 };
+        _wire.Loses = (_, message) => message is PathAnswer { NeedsStream: false };
         Assert.Equal(new PortReport(Second.Id, true, DatagramIn: false, DatagramOut: true, true, true, NoOffset), Try());
     }
 
@@ -59,6 +59,16 @@ public sealed class OnDemandProbeTests : ActorTestKit
     {
         _wire.LosesPacketsOf = IPAddress.Parse(from);
         Assert.Equal(new PortReport(Second.Id, true, true, true, expectedIn, expectedOut, NoOffset), Try());
+    }
+
+    [Fact]
+    public void A_peer_that_was_ready_late_proves_no_loss()
+    {
+        _wire.Delay = TimeSpan.FromMilliseconds(450);
+        Assert.True(Try().DatagramOut);
+
+        _wire.Loses = (_, message) => message is PathAsk { NeedsStream: false };
+        Assert.Null(Try().DatagramOut);
     }
 
     [Fact]

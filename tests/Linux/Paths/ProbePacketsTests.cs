@@ -29,8 +29,10 @@ public sealed class ProbePacketsTests
         if (!isFrames)
         {
             Assert.Empty(ProbePackets.TakeSources(listener, port.Port + 1));
-            Deliver(ProbeId);
-            Assert.Equal([port.Address], ProbePackets.TakeSources(listener, port.Port));
+
+            // As many as 300 hosts send in one port test.
+            Enumerable.Range(0, 900).ToList().ForEach(_ => Deliver(ProbeId));
+            Assert.Equal(Enumerable.Repeat(port.Address, 900), ProbePackets.TakeSources(listener, port.Port));
         }
 
         // The port's owner gets a packet after the listener does.

@@ -84,8 +84,8 @@ internal static class Samples
         new KeyRequest(),
         new RetiredKey(7, new(new byte[ClusterSecret.Length])),
         new Withdrawal(UInt128.MaxValue - 7, [new NodeId(1), new NodeId(2)]),
-        new PathAsk(5, PathStage.Offer, 100) { Path = ProbePath.WireGuard },
-        new PathAnswer(5, PathStage.Report, DatagramHeard: true, VxlanHeard: false, 0, DateTimeOffset.UnixEpoch),
+        new PathAsk(5, PathStage.Offer) { Path = ProbePath.WireGuard },
+        new PathAnswer(5, PathStage.Report, DatagramHeard: true, VxlanHeard: false, DateTimeOffset.UnixEpoch),
         new ClusterFrame(6, ClusterFrameKind.Data, new byte[] { 1, 2, 3 }),
     ];
 }

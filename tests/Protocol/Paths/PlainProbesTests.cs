@@ -90,8 +90,8 @@ public sealed class PlainProbesTests
         foreach (bool hasArrived in arrivals)
         {
             _hasArrived = hasArrived;
-            _probes.Receive(s_peer, new(7, PathStage.Offer, 0));
-            _probes.Receive(s_peer, new(7, PathStage.Sent, 0));
+            _probes.Receive(s_peer, new(7, PathStage.Offer));
+            _probes.Receive(s_peer, new(7, PathStage.Sent));
             Tick();
         }
     }
