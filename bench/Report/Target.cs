@@ -32,12 +32,10 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 1, "gateway", "run32", Relation.Ratio, "bridge"),
         new(false, 0.6, "single", "run1", Relation.Ratio, "bridge", Above: "none"),
         new(true, 1, "single", "flow", Relation.Ratio, "meshnet"),
-        // One more bridge, veth and NAT cost about a fifth. These bounds keep that from growing.
-        // For one flow, the cost depends too much on the processor for any bound.
-        Unbounded("singlein", "flow", "bridgein"),
-        Unbounded("singleout", "flow", "bridgeout"),
-        new(true, 0.82, "singlein", "connections", Relation.Ratio, "bridgein"),
-        new(true, 0.8, "singleout", "connections", Relation.Ratio, "bridgeout"),
+        new(true, 0.97, "singlein", "flow", Relation.Ratio, "bridgein"),
+        new(true, 0.97, "singleout", "flow", Relation.Ratio, "bridgeout"),
+        new(true, 0.95, "singlein", "connections", Relation.Ratio, "bridgein"),
+        new(true, 0.95, "singleout", "connections", Relation.Ratio, "bridgeout"),
         new(true, 12, "meshnet", "names"),
         new(false, 1, "meshnet", "name", Relation.Ratio, "bridge"),
         .. Table.HostCounts.SelectMany(OfManyHosts),
@@ -45,20 +43,12 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
         new(false, 2, "meshnet100", "traffic", Relation.Ratio, "serf100"),
     ];
 
-    /// <summary>It is only reported, and no value misses it.</summary>
-    private bool IsFigure => IsLeast && Bound == 0;
-
     /// <summary>For example: MeshNet: TCP, 1 flow: at least 0.86 × the hosts themselves.</summary>
     public override string ToString()
     {
         Table table = Table.With(Column);
         Column column = table.ColumnOf(Column);
         string what = Above is null ? column.Title : $"time added to {column.Title}";
-        if (IsFigure)
-        {
-            return $"{table.TitleOf(Row)}: {what}: ratio to {table.TitleOf(Other)}";
-        }
-
         string bound = $"{table.TitleOf(Row)}: {what}: at {(IsLeast ? "least" : "most")} {Figure.Of(Bound)}";
         return Relation == Relation.Ratio ? $"{bound} × {table.TitleOf(Other)}" : $"{bound} {column.Unit}".TrimEnd();
     }
@@ -67,15 +57,11 @@ internal sealed record Target(bool IsLeast, double Bound, string Row, string Col
     public Spread? Reached(Samples samples) => Above is null ? samples.Of(Row, Column, Relation, Other) : samples.RatioAbove(Above, Row, Column, Other);
 
     /// <summary>In Markdown.</summary>
-    public string Verdict(double value) => IsFigure ? "no target"
-        : IsMissedBy(value) ? "**missed**"
+    public string Verdict(double value) => IsMissedBy(value) ? "**missed**"
         : (IsLeast ? value >= Bound : value <= Bound) ? "reached"
         : "within 5 %";
 
     public bool IsMissedBy(double value) => IsLeast ? value < Bound * (1 - Tolerance) : value > Bound * (1 + Tolerance);
-
-    private static Target Unbounded(string row, string column, string other) =>
-        new(IsLeast: true, 0, row, column, Relation.Ratio, other);
 
     private static Target[] OfManyHosts(int count) =>
     [

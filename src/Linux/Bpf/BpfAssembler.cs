@@ -135,6 +135,8 @@ internal enum BpfFunction
     Update = 2,
     Random = 7,
     StoreBytes = 9,
+    AdjustHeaderChecksum = 10,
+    AdjustTransportChecksum = 11,
     SendCopy = 13,
     Redirect = 23,
     LoadBytes = 26,

@@ -39,19 +39,20 @@ internal static class FastPathProgram
 
     /// <summary>The program's name, a hash that changes with the code and with the links.</summary>
     public static string NameOf(FastPathUplinks uplinks) =>
-        FrameCode.NameOf(Write(uplinks, 0, 0, 0));
+        FrameCode.NameOf(Write(uplinks, 0, 0, 0, 0));
 
     /// <param name="uplinks">The links to other hosts.</param>
     /// <param name="targets">The descriptor of the map with a <see cref="FastTarget"/> for each MAC.</param>
     /// <param name="sources">The descriptor of the map of <see cref="AllowedSource"/> keys.</param>
     /// <param name="cache">The descriptor of the flow cache map, if there is one.</param>
-    public static ulong[] Write(FastPathUplinks uplinks, int targets, int sources, int cache)
+    /// <param name="translations">The descriptor of the map with a <see cref="NatEntry"/> for each link.</param>
+    public static ulong[] Write(FastPathUplinks uplinks, int targets, int sources, int cache, int translations)
     {
         BpfAssembler code = new();
         Encapsulation? flowCache = uplinks.FlowCache is { } link ? new(code, link, cache) : null;
         flowCache?.AcceptDecapsulated();
         LoadHeaders(code, "bridge");
-        LookUp(code, targets, Frame, "bridge");
+        LookUp(code, targets, Frame, "gateway");
         code.Load(Bits32, R7, R0, 0);
         CopyBytes(code, Bits8, (R10, IsTargetClosed), (R0, sizeof(int)), 1);
         code.Load(Bits32, R8, R6, LinkIndex);
@@ -69,15 +70,14 @@ internal static class FastPathProgram
         CheckTargetPolicy(code);
         CheckSource(code, uplinks, sources);
         Send(code, uplinks, flowCache);
+        code.Mark("gateway");
+        new NatCode(code).Translate(uplinks, translations, targets);
+        SendOnVeth(code, uplinks);
         code.Mark("bridge");
         flowCache?.HandToBridge(uplinks.Vxlan);
         code.Set(R0, Continue);
         code.Exit();
-        if (flowCache is not null)
-        {
-            End(code, "drop", Drop);
-        }
-
+        End(code, "drop", Drop);
         return code.Finish();
     }
 
@@ -176,11 +176,16 @@ internal static class FastPathProgram
         code.Copy(R1, R6);
         code.Set(R2, 0);
         code.Call(BpfFunction.ChangeType);
-        code.Copy(R1, R7);
-        Redirect(code, uplinks.UsesVeth ? BpfFunction.Redirect : BpfFunction.RedirectPeer);
+        SendOnVeth(code, uplinks);
         code.Mark("VXLAN");
         flowCache?.Send();
         code.Copy(R1, R7);
         Redirect(code, BpfFunction.Redirect);
+    }
+
+    private static void SendOnVeth(BpfAssembler code, FastPathUplinks uplinks)
+    {
+        code.Copy(R1, R7);
+        Redirect(code, uplinks.UsesVeth ? BpfFunction.Redirect : BpfFunction.RedirectPeer);
     }
 }

@@ -6,6 +6,7 @@ namespace MeshNet.Linux.FastPath;
 internal sealed class FastPathTables : IDisposable
 {
     private const int CapacityMin = 256;
+    private const string TranslationsName = "mn_nat";
 
     private FastPathTables(FastPathUplinks uplinks, BpfProgram program, BpfMap<FrameMac, FastTarget> targets, BpfMap<AllowedSource, bool> sources) =>
         (Uplinks, Program, Targets, Sources) = (uplinks, program, targets, sources);
@@ -38,8 +39,27 @@ internal sealed class FastPathTables : IDisposable
         int capacity = Math.Max(CapacityMin, entries * 2);
         BpfMap<FrameMac, FastTarget> targets = BpfMap<FrameMac, FastTarget>.Create("mn_targets", capacity);
         BpfMap<AllowedSource, bool> sources = BpfMap<AllowedSource, bool>.Create("mn_stations", capacity);
-        ulong[] code = FastPathProgram.Write(uplinks, targets.DescriptorNumber, sources.DescriptorNumber, flowCache?.Entries.DescriptorNumber ?? 0);
+        using BpfMap<int, NatEntry> translations = BpfMap<int, NatEntry>.Create(TranslationsName, 2 * capacity);
+        ulong[] code = FastPathProgram.Write(
+            uplinks,
+            targets.DescriptorNumber,
+            sources.DescriptorNumber,
+            flowCache?.Entries.DescriptorNumber ?? 0,
+            translations.DescriptorNumber);
         return new(uplinks, BpfProgram.Load(FastPathProgram.NameOf(uplinks), code), targets, sources);
+    }
+
+    /// <summary>The map that <see cref="NatFastPath"/> fills; null for a program of a version without it.</summary>
+    public static BpfMap<int, NatEntry>? OpenTranslations(BpfProgram program)
+    {
+        BpfMap<int, NatEntry>? last = BpfMap<int, NatEntry>.OpenIfFitting(program.MapIds[^1]);
+        if (last?.Name == TranslationsName)
+        {
+            return last;
+        }
+
+        last?.Dispose();
+        return null;
     }
 
     /// <summary>False if the host's programs now use a different flow cache map.</summary>

@@ -81,9 +81,9 @@ internal static class FrameCode
         code.JumpIf(R0, IsOther, 0, otherwise);
     }
 
-    /// <summary>Overwrites the start of the frame.</summary>
+    /// <summary>Overwrites a part of the frame, by default its start.</summary>
     /// <param name="from">The stack offset; null: R3 points to the data.</param>
-    public static void StoreBytes(BpfAssembler code, int? from, int count, string otherwise)
+    public static void StoreBytes(BpfAssembler code, int? from, int count, string otherwise, int at = 0)
     {
         if (from is { } offset)
         {
@@ -91,7 +91,7 @@ internal static class FrameCode
         }
 
         code.Copy(R1, R6);
-        code.Set(R2, 0);
+        code.Set(R2, at);
         code.Set(R4, count);
         code.Set(R5, 0);
         code.Call(BpfFunction.StoreBytes);

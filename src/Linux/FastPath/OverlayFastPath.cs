@@ -5,7 +5,6 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
-using Tmds.Linux;
 
 namespace MeshNet.Linux.FastPath;
 
@@ -15,7 +14,7 @@ namespace MeshNet.Linux.FastPath;
 /// </summary>
 internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink netlink, ILinkHook? hook = null, PeerRedirect? redirect = null) : IDisposable
 {
-    private ILinkHook? _hook = hook;
+    private readonly OverlayHooks _hooks = new(hidden, netlink, hook);
     private FastPathTables? _tables;
 
     /// <summary>Why the fast path is off although the plan enables it; null if there is no error.</summary>
@@ -62,7 +61,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             tables.Targets.TrySet(FrameMac.Of(endpoint.Mac), new(port.Index, isClosed));
         }
 
-        AttachToNew(port, tables.Program);
+        _hooks.AttachToNew(port, tables.Program);
     });
 
     /// <summary>Called before the link is deleted, so that packets for it take the bridge.</summary>
@@ -111,7 +110,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         FastPackets taken = FastPackets.None;
         Try(() =>
         {
-            using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(Hook(port), Uplinks(ends)));
+            using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(_hooks.Supported(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
                 && AllowedSource.Of(plan, endpoint, port.Index).All(one => tables.Sources.TryGet(one, out isClosed)))
@@ -154,7 +153,7 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         if (_tables?.Uplinks != uplinks)
         {
             _tables?.Dispose();
-            _tables = FastPathTables.Adopt(Hook(ends[0]), uplinks);
+            _tables = FastPathTables.Adopt(_hooks.Supported(ends[0]), uplinks);
         }
 
         int? changed = _tables?.GoesWith(flowCache) == true ? _tables.Fill(wanted) : null;
@@ -166,7 +165,12 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
             _tables = made;
         }
 
-        int attached = ends.Count(link => HookInUse(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
+        int attached = ends.Count(link => _hooks.InUse(link).Put(link.Index, _tables!.Program, FastPathTables.IsOurs));
+        if (changed is null)
+        {
+            RenewNatEnds();
+        }
+
         return new KernelResult()
             .Edited(attached == 0 ? null : $"put {(attached == 1 ? "1 link" : $"{attached} links")} on the fast path")
             .Edited(changed is null or 0 ? null : $"changed {(changed == 1 ? "1 entry" : $"{changed} entries")} of the fast path");
@@ -176,33 +180,25 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
     {
         _tables?.Dispose();
         _tables = null;
-        int left = Ends(hasFlowCache: false).Count(link => HookInUse(link).Clear(link.Index, FastPathTables.IsOurs));
+        int left = Ends(hasFlowCache: false).Concat(NatEnds())
+            .Count(link => _hooks.InUse(link).Clear(link.Index, FastPathTables.IsOurs));
         return new KernelResult().Edited(left == 0 ? null : $"took {(left == 1 ? "1 link" : $"{left} links")} off the fast path");
     }
 
-    /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the overlay's namespace.</summary>
-    private ILinkHook Hook(Link link) => _hook ??= ILinkHook.Of(netlink.Clsact, link.Index);
-
-    /// <summary>A link keeps the hook that it got its program by. One without a program may be in use, and clsact would lose its packets.</summary>
-    private ILinkHook HookInUse(Link link)
+    /// <summary>A link to the gateway bridge gets its first program from <see cref="NatFastPath"/>.</summary>
+    private void RenewNatEnds()
     {
-        using BpfProgram? filter = ((ILinkHook)netlink.Clsact).Find(link.Index, FastPathTables.IsOurs);
-        return filter is null ? Hook(link) : netlink.Clsact;
-    }
-
-    /// <summary>Prefers clsact: deleting a link with a tcx program holds the RTNL lock for an RCU grace period, in which Docker and runc can touch no link.</summary>
-    private void AttachToNew(Link port, BpfProgram program)
-    {
-        try
+        foreach (Link end in NatEnds())
         {
-            netlink.Clsact.Attach(port.Index, program);
-        }
-        catch (NetlinkException refusal) when (refusal.Errno == LibC.ENOENT || refusal.Errno == LibC.EOPNOTSUPP)
-        {
-            // The kernel lacks sch_ingress or cls_bpf.
-            hidden.Run(() => Hook(port).Put(port.Index, program, FastPathTables.IsOurs));
+            using BpfProgram? former = _hooks.Find(end);
+            if (former is not null)
+            {
+                _hooks.InUse(end).Put(end.Index, _tables!.Program, FastPathTables.IsOurs);
+            }
         }
     }
+
+    private IEnumerable<Link> NatEnds() => netlink.Links.List().Where(OverlayNames.IsNatEnd);
 
     private FastPathUplinks Uplinks(Link[] ends)
     {

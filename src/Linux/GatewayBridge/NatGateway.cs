@@ -1,6 +1,7 @@
 using MeshNet.Linux.Conntrack;
 using MeshNet.Linux.Containers;
 using MeshNet.Linux.Devices;
+using MeshNet.Linux.FastPath;
 using MeshNet.Linux.Firewall;
 using MeshNet.Linux.Links;
 using MeshNet.Linux.Names;
@@ -37,7 +38,12 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         }
 
         string name = GatewayLinks.NatEndOf(lease.Endpoint);
-        new GatewayDevices(host).EnsureVeth(lease, bridge, port, overlay.Netlink, () => name, result);
+        Link end = new GatewayDevices(host).EnsureVeth(lease, bridge, port, overlay.Netlink, () => name, result);
+        if (port is null)
+        {
+            new NatFastPath(overlay).AttachToNew(end);
+        }
+
         (IPAddress Own, IPAddress Gateway)[] outside = [.. nat.Addresses.Select(one => plan.OutsideOf(lease, one))];
         PlannedLink link = new(name)
         {
@@ -59,7 +65,7 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
     public void EnsureNetwork(NetworkId network, KernelResult result)
     {
         using MountedNamespace? overlay = MountedNamespace.TryOpen(host.OverlayPath(network));
-        if (overlay?.Netlink.Links.Find(OverlayNames.Bridge) is null)
+        if (overlay?.Netlink.Links.Find(OverlayNames.Bridge) is not { } bridge)
         {
             return;
         }
@@ -79,6 +85,33 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         result.Edited(table.Ensure(NatRules.Elements(plan, network)));
         EnsureNeighbours(overlay, OverlayNames.Bridge, all.Select(one => (one.Inside, one.Mac)), result);
         ForgetFlows(overlay, ended);
+        new NatFastPath(overlay).Ensure([.. FindFastSides(overlay, bridge, network)]);
+    }
+
+    /// <summary>The fast path knows one subnet into which it must route nothing, so a network with more has none.</summary>
+    private IEnumerable<(NatSide, NatSide, IPNetwork)> FindFastSides(
+        MountedNamespace overlay, Link bridge, NetworkId network)
+    {
+        int subnets = overlay.Netlink.Addresses.ListOf(bridge.Index)
+            .Count(own => own.Address.AddressFamily == AddressFamily.InterNetwork);
+        if (subnets != 1 || bridge.Mac is not { } gatewayMac)
+        {
+            return [];
+        }
+
+        Dictionary<string, Link> links = overlay.Netlink.Links.List().ToDictionary(link => link.Name);
+        MacAddress hostMac = GatewayDevices.MacOf(plan.Gateway);
+        return from one in plan.Translated
+               where one.Nat.Network == network
+               let inside = one.Nat.Ipv4Address
+               let port = links.GetValueOrDefault(OverlayLinks.NameOf(one.Lease.Endpoint))
+               let end = links.GetValueOrDefault(GatewayLinks.NatEndOf(one.Lease.Endpoint))
+               where inside is not null && port is not null && end is not null
+               let outside = plan.OutsideOf(one.Lease, inside)
+               select (
+                   new NatSide(port, inside.Own.Address, one.Nat.Mac, inside.Gateway, gatewayMac),
+                   new NatSide(end, outside.Own, GatewayDevices.MacOf(one.Lease.Address), outside.Gateway, hostMac),
+                   inside.Own.Subnet);
     }
 
     private void RouteInContainer(EndpointId endpoint, LabelLease lease, IPAddress gateway, KernelResult result) =>

@@ -22,13 +22,18 @@ internal static class NatRules
             jump ip6_destinations
             iifname {{Ends}} drop
         }
-        # NAT skips a packet that conntrack does not follow.
+        # NAT skips a packet that conntrack does not follow. That includes TCP of which the fast path has taken a part.
+        chain stateless {
+            type filter hook prerouting priority dstnat + 1; policy accept;
+            ct state invalid iifname {{Ends}} meta l4proto tcp ip daddr set ip daddr map @ip_inward
+        }
         chain forward {
             type filter hook forward priority filter; policy accept;
-            ct state invalid,untracked oifname {{Ends}} drop
             # While a container's link is missing, the main table leads to a neighbour's, which has another egress list.
             oifname {{Ends}} ip saddr . oifname != @ip_links drop
             oifname {{Ends}} ip6 saddr . oifname != @ip6_links drop
+            ct state invalid oifname {{Ends}} meta l4proto tcp ip saddr set ip saddr map @ip_outward accept
+            ct state invalid,untracked oifname {{Ends}} drop
         }
         # This namespace's own packets, such as "fragmentation needed", take the link of the container concerned.
         chain output {

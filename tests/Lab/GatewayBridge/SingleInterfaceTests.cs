@@ -48,6 +48,56 @@ public sealed class SingleInterfaceTests(SingleInterfaceTests.Sites sites)
     }
 
     [Fact]
+    public async Task Tcp_passes_the_gateway_without_conntrack_and_survives_the_loss_of_the_fast_path()
+    {
+        await Create("quick");
+        await Serve(Edge, "app", "--network", "quick", "-l", Nat.IngressOnAllHosts(IngressFlows.Ports(8060)));
+        await Serve(Edge, "site", "--network", "quick", "-p", "8050:80");
+        await Answers(8050, "site");
+        using IngressFlows early = await IngressFlows.Open(Nat.Lab, Nat[Edge], Nat[Edge], "app", 8060);
+
+        // The request does not fit this route, and the host's "fragmentation needed" must reach the container.
+        Afterwards(() => Shell(Edge, "ip route delete 203.0.113.10"));
+        await Shell(Edge, "ip route add $(ip -o route get 203.0.113.10 | cut -d' ' -f1-5) mtu 1000");
+        await Shell(Edge, $"docker exec site {Whoami} -H 'X: {new string('x', 1300)}'");
+        Assert.Equal("", await TrackedConnections());
+
+        await Restart("off");
+        await early.Carry();
+        Assert.NotEqual("", await TrackedConnections());
+
+        // Conntrack misses these packets, and then takes the later ones for invalid.
+        await Restart("auto");
+        await Eventually.Becomes(
+            "a new connection is not tracked",
+            async () =>
+            {
+                await InOverlays("conntrack -D -p tcp --dport 80 || true");
+                await Answers(8050, "site");
+                return await InOverlays("conntrack -L -p tcp --dport 80");
+            },
+            tracked => tracked == "",
+            TimeSpan.FromSeconds(45));
+        await early.Carry();
+        await Restart("off");
+        await early.Carry();
+        await Restart("auto");
+
+        Task<string> TrackedConnections() => InOverlays("conntrack -L -p tcp | sed -n /=203.0.113.10/p");
+
+        Task<string> InOverlays(string script) =>
+            Shell(Edge, $"for ns in /run/meshnet/netns/[0-9a-f]*; do nsenter --net=$ns sh -c '{script}'; done");
+
+        async Task Restart(string fastPath)
+        {
+            await Nat.Set(Edge, $"driver.fast-path = {fastPath}");
+            await Nat.Run("stop", Edge, "meshnet");
+            await Nat.Run("start", Edge, "meshnet");
+            await Shows(Edge, "meshnet trace site app", fastPath == "off" ? "over the bridge" : "eBPF fast path");
+        }
+    }
+
+    [Fact]
     public async Task Ports_are_reserved_and_follow_the_container_through_its_networks()
     {
         await Create("front");

@@ -117,12 +117,15 @@ public static class HostComparison
     private static IEnumerable<string> FastPath(KernelOverlay overlay, IEnumerable<MeshEndpoint>? locals, List<MeshEndpoint> remotes)
     {
         string WayTo(MeshEndpoint local) => $"{local.Mac} by {local.Link}{(overlay.Closed.Contains(local.Link) ? ", closed" : "")}";
+
+        // A link to the gateway bridge needs the program only where that translates.
+        static bool IsAtGatewayLink(string program) => program.StartsWith("bridge at mnn", StringComparison.Ordinal);
         return
         [
             .. Sets(
                 "program",
                 locals is null ? [] : overlay.Links.Select(link => link.Name).Where(name => name is Vxlan or Direct or FlowCache).Concat(locals.Select(local => local.Link)).Select(name => $"bridge at {name}"),
-                overlay.FastPath!.Programs),
+                overlay.FastPath!.Programs.Where(one => locals is null || !IsAtGatewayLink(one))),
             .. Sets(
                 "way past the bridge to",
                 locals is null ? [] : [.. locals.Select(WayTo), .. remotes.Select(remote => $"{remote.Mac} by {(overlay.Direct.Contains(remote.Mac) ? Direct : Vxlan)}")],
