@@ -18,9 +18,10 @@ internal static class Markdown
         string busy = rest is null ? "an unknown part" : Figure.Of(rest, Relation.AsItIs, "%");
         string warning = rest?.Median > BusyPercentMax ? "\nThat disturbs every row: mind the spread, and measure again on a quiet machine." : "";
         string system = $"{Environment.ProcessorCount} processors and Linux {Environment.OSVersion.Version.ToString(2)}";
+        string versions = samples.Versions is { } named ? $"\nThe hosts ran {named}." : "";
         return $"""
             Measured on {DateTime.UtcNow:d MMMM yyyy}, on a machine with {system}, in {samples.Rounds} round{(samples.Rounds == 1 ? "" : "s")}: medians, with the lowest and the
-            highest value in brackets. While nothing was measured, the machine's processors were busy with other work for {busy} of the time.{warning}
+            highest value in brackets. While nothing was measured, the machine's processors were busy with other work for {busy} of the time.{warning}{versions}
             """;
     }
 

@@ -22,7 +22,10 @@ internal sealed class Samples(IEnumerable<string> lines)
     public int Rounds => _lines.Select(line => line[0]).Where(round => round != "0").Distinct().Count();
 
     /// <summary>Why a network could not be made; null when it was.</summary>
-    public string? RefusalOf(string row) => _lines.FirstOrDefault(line => line[1] == row && line[2] == Refusal)?[3];
+    public string? RefusalOf(string row) => TextOf(row, Refusal);
+
+    /// <summary>The engines and peers that were measured; null if the command has not named them.</summary>
+    public string? Versions => TextOf("machine", "versions");
 
     public Spread? Of(string row, string column) => Spread.Of(ByRound(row, column).SelectMany(round => round));
 
@@ -47,4 +50,7 @@ internal sealed class Samples(IEnumerable<string> lines)
     private IEnumerable<IGrouping<string, double>> ByRound(string row, string column) => _lines
         .Where(line => line[1] == row && line[2] == column)
         .GroupBy(line => line[0], line => double.Parse(line[3], CultureInfo.InvariantCulture));
+
+    private string? TextOf(string row, string column) =>
+        _lines.FirstOrDefault(line => line[1] == row && line[2] == column)?[3];
 }

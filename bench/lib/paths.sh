@@ -25,10 +25,9 @@ set_up_meshnet() {
 
 set_up_nebula() {
   local host
-  mkdir "$lab/nebula"
-  (cd "$lab/nebula" && nebula-cert ca -name bench)
+  make_nebula_authority "$lab/nebula"
   for host in $(seq "$hosts"); do
-    (cd "$lab/nebula" && nebula-cert sign -name "$host" -ip "$(end_address nebula "$host")/24")
+    sign_for_nebula "$lab/nebula" "$host" "$(end_address nebula "$host")"
     nebula_settings "$host" >"$lab/nebula/$host.yml"
     start_nebula "$host"
   done
@@ -64,7 +63,8 @@ TXT
 
 start_nebula() {
   # shellcheck disable=SC2016 # expanded by the shell inside the host
-  enter "$1" setsid --fork sh -c 'echo $$ >/run/lab/nebula.pid && exec nebula -config "$0"' "$lab/nebula/$1.yml" >>"$(daemon_log "$1" nebula)" 2>&1 </dev/null
+  enter "$1" setsid --fork sh -c 'echo $$ >/run/lab/nebula.pid && exec "$@"' - "${nebula:?}" \
+    -config "$lab/nebula/$1.yml" >>"$(daemon_log "$1" nebula)" 2>&1 </dev/null
   wait_until 10 enter "$1" test -e /sys/class/net/nebula1 || die "Nebula did not start on docker-node$1: $(tail -n 3 "$(daemon_log "$1" nebula)")"
 }
 
@@ -99,7 +99,7 @@ is_settled() {
     has_answers "$1" punched "$from" && has_answers "$1" relayed "$from"
 }
 
-# settle PRODUCT...: waits until the paths are what they are called. Nebula 1.6 can stay on a relay, or without a path, until it is restarted.
+# settle PRODUCT...: waits until the paths are what they are called. Nebula can stay on a relay, or without a path, until it is restarted.
 settle() {
   local product host
   for product; do

@@ -64,6 +64,24 @@ count_hosts() {
   echo "$count"
 }
 
+# The engine of each host, for lab/up. Only Docker 20.10 has the overlay with etcd.
+list_engines() {
+  local host engines=()
+  for host in $(seq "$(count_hosts)"); do engines+=("${MESHNET_LAB_ENGINE:-newest}"); done
+  if is_wanted etcd "$only"; then engines[3]=20.10 engines[4]=20.10; fi
+  (IFS=, && echo "${engines[*]}")
+}
+
+docker_version() { docker_on "$1" version -f '{{.Server.Version}}' | cut -d . -f 1,2; }
+
+note_versions() {
+  local versions
+  versions="Docker $(docker_version 1)"
+  if is_wanted etcd "$only"; then versions+=" ($(docker_version 4) in the row with etcd)"; fi
+  if is_wanted nebula "$only"; then versions+=" and Nebula $(nebula_version)"; fi
+  printf '0\tmachine\tversions\t%s\n' "$versions" >>"$results/samples"
+}
+
 # choose_hosts ROW: leaves its hosts in $row_hosts. Packets go from $near to $far.
 choose_hosts() {
   case $1 in

@@ -29,9 +29,9 @@ TXT
 # make_nebula NET: the hosts get the addresses NET.1 and NET.2. They know each other, so there is no lighthouse.
 make_nebula() {
   local host other files=${lab:?}/nebula
-  mkdir "$files"
-  (cd "$files" && nebula-cert ca -name bench && for host in 1 2; do nebula-cert sign -name $host -ip "$1.$host/24"; done)
+  make_nebula_authority "$files"
   for host in 1 2; do
+    sign_for_nebula "$files" $host "$1.$host"
     other=$((3 - host))
     cat >"$files/$host.yml" <<TXT
 pki: { ca: $files/ca.crt, cert: $files/$host.crt, key: $files/$host.key }
@@ -41,6 +41,6 @@ firewall:
   outbound: [{ port: any, proto: any, host: any }]
   inbound: [{ port: any, proto: any, host: any }]
 TXT
-    enter $host setsid --fork nebula -config "$files/$host.yml" >"$(daemon_log $host nebula)" 2>&1 </dev/null
+    enter $host setsid --fork "${nebula:?}" -config "$files/$host.yml" >"$(daemon_log $host nebula)" 2>&1 </dev/null
   done
 }

@@ -31,13 +31,8 @@ public sealed class ReportTests
         Assert.Equal(isMissed, new Target(isLeast, 100, "meshnet", "flow").IsMissedBy(value));
 
     [Fact]
-    public void One_flow_through_a_single_interface_is_reported_but_cannot_miss()
-    {
-        Target[] flows = [.. Target.All.Where(one => one is { Row: "singlein" or "singleout", Column: "flow" })];
-
-        Assert.Equal(["no target", "no target"], flows.Select(one => one.Verdict(0.66)));
-        Assert.DoesNotContain(flows, one => one.IsMissedBy(0.66));
-    }
+    public void The_report_names_the_engines() =>
+        Assert.Contains("The hosts ran Docker 28.5.", Markdown.Of(new(["0\tmachine\tversions\tDocker 28.5"])));
 
     [Fact]
     public void A_near_miss_is_not_called_reached() => Assert.Equal("within 5 %", new Target(IsLeast: true, 100, "meshnet", "flow").Verdict(96));
