@@ -22,6 +22,7 @@ public sealed class WebhookSender : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _polling;
     private readonly PostSchedule _schedule = new();
+    private readonly DaemonStarts _starts = new();
     private AlertLog _log = new();
 
     /// <param name="url">Null only withdraws what an earlier start has announced.</param>
@@ -43,8 +44,11 @@ public sealed class WebhookSender : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>A post is read elsewhere, and one line may stand for several hosts, so it names each host.</summary>
     private static IEnumerable<Alert> AlertsOf(string host, StatusReport status) =>
-        status.ProblemDetails.Select(one => new Alert($"{one.Code} {one.Subject}".Trim(), host, $"{one}"));
+        from one in status.ProblemDetails
+        let text = $"{one}".Replace("this host", host, StringComparison.OrdinalIgnoreCase)
+        select new Alert($"{one.Code} {one.Subject}".Trim(), host, text);
 
     private async Task RunAsync()
     {
@@ -78,8 +82,11 @@ public sealed class WebhookSender : IAsyncDisposable
         if (_webhook is not null)
         {
             MembershipView members = await _control.MembersAsync(_stop.Token);
+            PostedAlerts newest = _webhook.Hosts.Posted(view).MaxBy(one => (one.Version, one.Reporters.Length))!;
+            _starts.Follow(members, hasOpenAlerts: !newest.Open.IsEmpty, Now);
             if (_webhook.Hosts.Sender(view, members) == view.Self)
             {
+                _log.Adopt(newest, Now);
                 await PostChangesAsync(_webhook, view, members);
             }
             else
@@ -102,19 +109,19 @@ public sealed class WebhookSender : IAsyncDisposable
 
     private async Task PostChangesAsync(Webhook webhook, MeshView view, MembershipView members)
     {
-        _log.Adopt(webhook.Hosts.Posted(view).MaxBy(posted => (posted.Version, posted.Reporters.Length))!, Now);
         StatusReport own = await _control.StatusAsync(_stop.Token);
         List<Alert> alerts = [.. AlertsOf(own.Node, own)];
-        HashSet<string> answered = [own.Node];
+        List<(NodeId Id, string Name)> heard = [(view.Self, own.Node)];
         foreach (HostResult result in await AskOthersAsync(view.Self))
         {
             if (HostAnswers.Read(result, ModelJson.Default.StatusReport).Answer is { } status)
             {
                 alerts.AddRange(AlertsOf(result.Host.Name, status));
-                answered.Add(result.Host.Name);
+                heard.Add((result.Host.Id, result.Host.Name));
             }
         }
 
+        HashSet<string> answered = [.. heard.Where(one => _starts.HasSettled(one.Id, Now)).Select(one => one.Name)];
         EpochReport epoch = await _control.AskAsync<EpochReport>(GetEpoch.Instance, _stop.Token);
         AlertEnds ends = new(view, members, answered, epoch.Removals.Select(removal => removal.Name).ToHashSet());
         AlertMessage? message = _log.Poll(ServiceAlerts.AddTo(alerts, view, members), ends, Now);
