@@ -124,6 +124,12 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
 
     private void OnExit(string id, int code, MeshView view)
     {
+        // A container that was lost before the last daemon's time stays as that daemon has listed it.
+        if (code != 0 && !_endpoints.ContainsKey(id))
+        {
+            return;
+        }
+
         _crashed.RemoveAll(one => one.Id == id);
         _crashed.InsertRange(
             0,
@@ -184,8 +190,9 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
             ImmutableArray<IngressPort> ports = [.. IngressLabel.Read(label).Ports];
             lines.AddRange(ports.Select(port => CrashingContainer.Describe(name, port)));
 
-            // A job that a restart policy repeats ends with code 0.
-            if (ports.IsEmpty && loop.Exit is { ErrorCode: not 0 and int code })
+            // A job that a restart policy repeats ends with code 0. The last daemon may have seen the last exit.
+            int? error = loop.Exit?.ErrorCode ?? _crashed.Find(one => one.Id == loop.Row.Id)?.ExitCode;
+            if (ports.IsEmpty && error is not 0 and int code)
             {
                 problems.Add(ServiceProblems.Crashing.Raise(name, (name, $"{code}")));
             }

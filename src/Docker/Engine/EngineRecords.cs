@@ -63,6 +63,7 @@ internal static class EngineRecords
         NetworkCount = row.NetworkSettings?.Networks?.Count ?? 0,
         Restarting = row.State is "restarting",
         IsNewOrRemoved = row.State is "created" or "removing" or "dead",
+        IsLost = row.Status?.StartsWith($"Exited ({EngineContainer.LostCode})", StringComparison.Ordinal) == true,
         References =
         [
             .. (row.NetworkSettings?.Networks ?? ImmutableDictionary<string, EndpointSettings>.Empty)

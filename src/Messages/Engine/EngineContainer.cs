@@ -14,6 +14,12 @@ public sealed record EngineContainer(
     ImmutableSortedDictionary<string, string> Labels,
     ImmutableArray<string> Networks)
 {
+    /// <summary>The exit code that Docker gives a container which it finds dead at its own start.</summary>
+    public const int LostCode = 255;
+
+    /// <summary>It has ended with <see cref="LostCode"/>, as in a power cut.</summary>
+    public bool IsLost { get; init; }
+
     /// <summary>The number of networks that it is on, or will be once it runs.</summary>
     public int NetworkCount { get; init; }
 

@@ -17,6 +17,12 @@ public sealed record RunHistory
     private const int Kill = 9;
     private const int Terminate = 15;
 
+    /// <summary>So many crashes in a row are a loop, even if each run was steady.</summary>
+    private const int CrashesOfLoop = 3;
+
+    /// <summary>A crash after a longer run is no part of a loop.</summary>
+    private static readonly TimeSpan s_loopRunMax = TimeSpan.FromMinutes(5);
+
     /// <summary>Null until the container has been looked up.</summary>
     public EngineContainer? Row { get; private init; }
 
@@ -32,10 +38,15 @@ public sealed record RunHistory
     /// <summary>Null while it does not run.</summary>
     public TimeSpan? RunsSince { get; private init; }
 
-    /// <summary>Since when Docker restarts it; null if it has been stopped, or has ended a steady run.</summary>
+    /// <summary>Since when Docker restarts it; null if it has been stopped, or had recovered before its exit.</summary>
     public TimeSpan? RestartsSince { get; private init; }
 
     private TimeSpan? SignalledAt { get; init; }
+
+    /// <summary>The lengths of its last runs, as far back as each has ended in a crash and a restart.</summary>
+    private ValueArray<TimeSpan> CrashedRuns { get; init; } = [];
+
+    private bool IsInLoop => CrashedRuns.Length == CrashesOfLoop;
 
     /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
     public static bool IsEnd(int signal) => signal is Terminate or Kill;
@@ -46,21 +57,14 @@ public sealed record RunHistory
 
     public bool IsSteady(TimeSpan now) => now - RunsSince >= Steady;
 
-    public bool IsRestarting(TimeSpan now) => RestartsSince is not null && !IsSteady(now);
+    public bool IsRestarting(TimeSpan now) => RestartsSince is not null && !HasRecovered(now);
 
     internal RunHistory After(EngineEvent happened, int? stopSignal, TimeSpan now) => happened.Kind switch
     {
         EngineEventKind.ContainerStarted =>
             this with { Transitions = Transitions + 1, RunsSince = now, SignalledAt = null },
         EngineEventKind.ContainerSignalled when IsStop(happened.Signal, stopSignal) => this with { SignalledAt = now },
-        EngineEventKind.ContainerDied => this with
-        {
-            Transitions = Transitions + 1,
-            Exit = new(now, now - SignalledAt < StoppingMax ? 0 : happened.ExitCode),
-            RunsSince = null,
-            RestartsSince = IsSteady(now) ? null : RestartsSince,
-            SignalledAt = null,
-        },
+        EngineEventKind.ContainerDied => AfterExit(happened.ExitCode, now),
 
         // Docker reports a stop before or after the exit.
         EngineEventKind.ContainerStopped => this with { Exit = new(now, ErrorCode: 0), SignalledAt = now },
@@ -79,8 +83,34 @@ public sealed record RunHistory
         {
             { Restarting: true } => next with { RestartsSince = RestartsSince ?? now },
             { Running: true } => next with { RunsSince = RunsSince ?? now },
-            _ => next with { RunsSince = null, RestartsSince = null },
+
+            // No event tells of that exit.
+            { IsLost: true } when (Row, Exit) is (null, null) || (RunsSince, SignalledAt) is (not null, null) =>
+                next.AtRest() with { Exit = new(now, EngineContainer.LostCode) },
+            _ => next.AtRest(),
         };
+    }
+
+    private RunHistory AtRest() => this with { RunsSince = null, RestartsSince = null, CrashedRuns = [] };
+
+    private bool HasRecovered(TimeSpan now) => IsSteady(now) && !(IsInLoop && now - RunsSince < 2 * CrashedRuns.Max());
+
+    private RunHistory AfterExit(int code, TimeSpan now)
+    {
+        int error = now - SignalledAt < StoppingMax ? 0 : code;
+        TimeSpan run = now - (RunsSince ?? now);
+        RunHistory next = this with
+        {
+            Transitions = Transitions + 1,
+            Exit = new(now, error),
+            RunsSince = null,
+            RestartsSince = HasRecovered(now) ? null : RestartsSince,
+            SignalledAt = null,
+            CrashedRuns = error != 0 && run < s_loopRunMax ? [.. CrashedRuns.Append(run).TakeLast(CrashesOfLoop)] : [],
+        };
+
+        // After a steady run, Docker restarts a container too quickly for a listing to show it.
+        return next.IsInLoop ? next with { RestartsSince = next.RestartsSince ?? now } : next;
     }
 }
 

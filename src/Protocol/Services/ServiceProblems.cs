@@ -91,7 +91,8 @@ public static class ServiceProblems
         Remedy.Inspect("docker logs {container}"))
     {
         Help = "Correct what the container's log names, or stop the container. One counts as crashing if Docker "
-            + "restarts it, and it fails again within 10 s. With an ingress port it is critical, and any exit counts.",
+            + "restarts it and it fails again within 10 s, or three times in a row within 5 minutes each. With an "
+            + "ingress port it is critical, and any exit within 10 s counts.",
     };
 
     /// <summary>What this host's status says of the services and containers that have failed.</summary>

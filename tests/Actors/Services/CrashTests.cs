@@ -111,6 +111,37 @@ public sealed class CrashTests : EngineTestKit
     }
 
     [Fact]
+    public void A_loop_of_steady_runs_is_a_problem_until_a_run_has_lasted_twice_as_long()
+    {
+        for (int crashes = 1; crashes <= 5; crashes++)
+        {
+            Advance(TimeSpan.FromSeconds(10));
+            Do(() => Engine.EmitExit(Shop, 1));
+            Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+            Advance(TimeSpan.FromSeconds(18));
+            Assert.Equal(crashes >= 3, Crashes.Any());
+        }
+
+        Advance(TimeSpan.FromSeconds(35));
+        Assert.Single(Crashes);
+        Advance(TimeSpan.FromSeconds(10));
+        Assert.Empty(Crashes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_exit_without_an_event_is_a_crash_only_if_Docker_has_lost_the_container(bool isLost)
+    {
+        Attach();
+        Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+        View = View.With(Mesh.Network(Mesh.Net(7), "demo"));
+        Engine.Containers[0] = Engine.Containers[0] with { IsLost = isLost };
+        Become(running: false, restarting: false, EngineEventKind.ContainerRenamed);
+        Assert.Equal(isLost ? [255] : [], Listed.Select(one => one.ExitCode));
+    }
+
+    [Fact]
     public void A_loop_ends_when_the_user_stops_the_container()
     {
         Crash(times: 5);

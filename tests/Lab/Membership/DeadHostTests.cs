@@ -22,6 +22,7 @@ public sealed class DeadHostTests(DockerLab lab) : LabTest(lab)
     public async Task A_dead_host_s_containers_are_left_out_and_their_names_can_be_taken()
     {
         await StartService();
+        await Node2.RunIdle("queue", "--network", "demo", "--label", "meshnet.service=jobs");
         await Node2.RunIdle("db", "--network", "demo", "--restart", "always");
         await Eventually.Prints("db is known", () => Node1.In("client", "dig", "+short", "db"), address => address.Length > 0);
 
@@ -31,7 +32,7 @@ public sealed class DeadHostTests(DockerLab lab) : LabTest(lab)
         {
             await ServiceIs(1, 3);
             await Eventually.Prints(
-                "the listing marks them", () => Node3.MeshNet("endpoint", "ls"), list => list.Split('\n').Count(line => line.EndsWith("(host dead)", StringComparison.Ordinal)) == 2);
+                "the listing marks them", () => Node3.MeshNet("endpoint", "ls"), list => list.Split('\n').Count(line => line.EndsWith("(host dead)", StringComparison.Ordinal)) == 3);
             await Node3.RunIdle("db", "--network", "demo");
             successor = await Node3.AddressOf("db", "demo");
             await Eventually.Prints("db is the new container", () => Node1.In("client", "dig", "+short", "db"), address => address == successor);
@@ -49,6 +50,11 @@ public sealed class DeadHostTests(DockerLab lab) : LabTest(lab)
             s_detection);
         Assert.Equal(successor, (await Node1.In("client", "dig", "+short", "db")).Output);
         _ = (await Node2.Docker("rm", "-f", "db")).Output;
+        await Eventually.Prints(
+            "a service without a restart policy has failed",
+            () => Node1.MeshNet("service", "ls"),
+            text => text.Contains($"queue on {Node2.Name} has exited with code 255"),
+            s_detection);
     }
 
     private async Task StartService()

@@ -129,6 +129,8 @@ internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<(int
             return [new("status", "no host reports a problem, despite a wrong result or a port conflict", [])];
         }
 
+        problems.RemoveAll(IsAboutLost);
+        notices.RemoveAll(IsAboutLost);
         notices.RemoveAll(notice => Model.Explains(world, notice) || lasting.Contains((notice.Host, notice.Code)));
         return
         [
@@ -136,5 +138,10 @@ internal sealed class AnswerOracle(DockerLab lab, World world, IReadOnlySet<(int
                where world.Rival is null || !s_conflictCodes.Contains(problem.Code)
                select new Finding($"status has {problem.Code}", $"{problem}", problem.Words),
         ];
+
+        bool IsAboutLost(Reported one) => one.Code == "service-failed"
+            && one.Message.Contains("has exited with code 255", StringComparison.Ordinal)
+            && world.Containers.Where(container => container is { IsRunning: false, Restart: "no" })
+                .Any(lost => one.Words.Contains(lost.Name));
     }
 }
