@@ -168,7 +168,7 @@ internal sealed class NatCode(BpfAssembler code)
         code.JumpIf(R0, IsEqual, R1, "bridge");
     }
 
-    /// <summary>Leaves the frame if a field on the stack and one of the entry pass a test. R0 keeps the first.</summary>
+    /// <summary>Leaves the frame if a field on the stack, which R0 keeps, and the entry's pass a test.</summary>
     private void Compare(BpfSize size, int onStack, BpfTest test, int inEntry)
     {
         code.Load(size, R0, R10, (short)onStack);

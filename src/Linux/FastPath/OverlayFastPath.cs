@@ -110,7 +110,8 @@ internal sealed class OverlayFastPath(NetworkNamespace hidden, RoutingNetlink ne
         FastPackets taken = FastPackets.None;
         Try(() =>
         {
-            using FastPathTables? tables = hidden.Run(() => FastPathTables.Adopt(_hooks.Supported(port), Uplinks(ends)));
+            using FastPathTables? tables =
+                hidden.Run(() => FastPathTables.Adopt(_hooks.Supported(port), Uplinks(ends)));
             bool isClosed = false;
             if (tables is not null && tables.Targets.TryGet(FrameMac.Of(to), out FastTarget target)
                 && AllowedSource.Of(plan, endpoint, port.Index).All(one => tables.Sources.TryGet(one, out isClosed)))

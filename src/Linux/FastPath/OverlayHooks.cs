@@ -11,7 +11,7 @@ internal sealed class OverlayHooks(NetworkNamespace hidden, RoutingNetlink netli
 {
     private ILinkHook? _hook = hook;
 
-    /// <summary>The hook that this kernel supports. Call it, and use the result, on a thread in the namespace.</summary>
+    /// <summary>This kernel's hook. Call it, and use the result, on a thread in the namespace.</summary>
     public ILinkHook Supported(Link link) => _hook ??= ILinkHook.Of(netlink.Clsact, link.Index);
 
     /// <summary>

@@ -88,7 +88,7 @@ public sealed class NatGateway(GatewayHost host, GatewayPlan plan)
         new NatFastPath(overlay).Ensure([.. FindFastSides(overlay, bridge, network)]);
     }
 
-    /// <summary>The fast path knows one subnet into which it must route nothing, so a network with more has none.</summary>
+    /// <summary>The fast path keeps packets out of only one subnet, so a network with more has none.</summary>
     private IEnumerable<(NatSide, NatSide, IPNetwork)> FindFastSides(
         MountedNamespace overlay, Link bridge, NetworkId network)
     {
