@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using MeshNet.Protocol.Policy;
 
 namespace MeshNet.Features.Policy;
