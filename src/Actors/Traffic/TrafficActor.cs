@@ -63,9 +63,9 @@ public sealed class TrafficActor : MatchingActor, IWithTimers, IBlocks
             return;
         }
 
-        foreach (NetworkId changed in view.Networks.ChangedSince(former.Networks))
+        foreach (NetworkId id in view.Networks.ChangedSince(former.Networks))
         {
-            Count(changed, view, former);
+            Count(id, view, former);
         }
     }
 
