@@ -13,12 +13,21 @@ public sealed class PathCodecTests
         Assert.Equal(answer, MessageCodec.Decode(MessageCodec.Encode(answer)));
     }
 
+    [Fact]
+    public void The_padding_of_a_host_of_0_7_0_is_skipped()
+    {
+        PathAnswer answer = new(1, PathStage.Ready, false, false, Noon);
+        byte[] bare = MessageCodec.Encode(answer);
+
+        Assert.Equal(answer, MessageCodec.Decode([.. bare[..^9], 2, 0, 0, .. bare[^8..]]));
+    }
+
     /// <summary>The clock came later: it stands behind what the first version reads, and may be missing.</summary>
     [Fact]
     public void An_answer_without_a_clock_is_as_the_first_version_wrote_it()
     {
         byte[] without = MessageCodec.Encode(new PathAnswer(1, PathStage.Ready, false, false, Clock: null));
-        Assert.Equal([(byte)WireType.PathAnswer, 0, 0, 0, 0, 0, 0, 0, 1, 1, 0, 0, 2, 0, 0], without);
+        Assert.Equal([(byte)WireType.PathAnswer, 0, 0, 0, 0, 0, 0, 0, 1, 1, 0, 0, 0], without);
         Assert.Equal(without, MessageCodec.Encode(new PathAnswer(1, PathStage.Ready, false, false, Noon))[..without.Length]);
     }
 
