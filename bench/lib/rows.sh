@@ -208,7 +208,9 @@ make_routes() {
   local host other
   for host in 1 2; do
     other=$((3 - host))
-    docker_on $host network create --subnet 192.168.21$host.0/24 -o com.docker.network.bridge.enable_ip_masquerade=false bench-routes >/dev/null
+    # From Docker 28 on, only this mode lets packets be routed to a container.
+    docker_on $host network create --subnet 192.168.21$host.0/24 -o com.docker.network.bridge.enable_ip_masquerade=false \
+      -o com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected bench-routes >/dev/null
     enter $host ip route add 192.168.21$other.0/24 via "$(host_address $other)"
     # Docker drops what comes to a bridge from elsewhere.
     enter $host iptables -I DOCKER-USER -s 192.168.21$other.0/24 -d 192.168.21$host.0/24 -j ACCEPT
