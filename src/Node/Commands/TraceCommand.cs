@@ -78,7 +78,7 @@ public static class TraceCommand
 
     private static void Print(CliContext context, TextWriter output, TraceReport report)
     {
-        // What is well on the way to a dead host would only hide the cause.
+        // Tables of the steps that work would hide that a host is unreachable.
         if (report.Fault?.Code == TraceProblems.HostDead.Code)
         {
             return;
