@@ -30,6 +30,9 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
 
     /// <summary>The newest first.</summary>
     private List<CrashedContainer> _crashed = [];
+
+    /// <summary>Those that the last daemon has listed.</summary>
+    private List<CrashLoop> _inherited = [];
     private Histories? _histories;
     private Histories? _reviewed;
     private MeshView? _view;
@@ -73,6 +76,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
         if (_view is null)
         {
             _crashed = [.. CrashedContainer.On(view, view.Self)];
+            _inherited = [.. CrashLoop.On(view, view.Self)];
         }
 
         foreach (NetworkId id in view.Networks.ChangedSince(_view?.Networks))
@@ -179,11 +183,13 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     /// <returns>Whether another review is needed.</returns>
     private bool ReportLoops(MeshView view)
     {
+        _inherited.RemoveAll(one => !one.Continues(_histories!.GetValueOrDefault(one.Id), Now));
         RunHistory[] restarting =
             [.. _histories!.Values.Where(one => one.IsRestarting(Now) && IsOfMesh(one.Row!, view))];
+        IEnumerable<RunHistory> lasting = restarting.Where(one => Now - one.RestartsSince >= s_loopDelay);
         List<string> lines = [];
         List<Problem> problems = [];
-        foreach (RunHistory loop in restarting.Where(one => Now - one.RestartsSince >= s_loopDelay))
+        foreach (RunHistory loop in lasting.Union(_inherited.Select(one => _histories[one.Id])))
         {
             string name = loop.Row!.Name;
             string label = loop.Row.Labels.GetValueOrDefault(EngineNames.IngressLabel, "");
@@ -191,7 +197,9 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
             lines.AddRange(ports.Select(port => CrashingContainer.Describe(name, port)));
 
             // A job that a restart policy repeats ends with code 0. The last daemon may have seen the last exit.
-            int? error = loop.Exit?.ErrorCode ?? _crashed.Find(one => one.Id == loop.Row.Id)?.ExitCode;
+            int? error = loop.Exit?.ErrorCode
+                ?? _crashed.Find(one => one.Id == loop.Row.Id)?.ExitCode
+                ?? _inherited.Find(one => one.Id == loop.Row.Id)?.ExitCode;
             if (ports.IsEmpty && error is not 0 and int code)
             {
                 problems.Add(ServiceProblems.Crashing.Raise(name, (name, $"{code}")));
@@ -205,7 +213,10 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
             select IngressProblems.Crashing.Raise($"{one.Name} {port.Ports}", ($"{port.Ports}", port.Count, one.Name)));
         _problems.Report(problems);
         string value = string.Join('\n', lines.Take(CrashingContainer.PerHostMax));
-        return Announce(view, CrashingContainer.Attribute, value) || restarting.Length > 0;
+        CrashLoop[] loops = [.. _inherited, .. restarting.Where(one => one.IsInLoop).Select(CrashLoop.Of)];
+        bool isOutdated = Announce(view, CrashingContainer.Attribute, value);
+        isOutdated |= Announce(view, CrashLoop.Attribute, CrashLoop.Describe(loops));
+        return isOutdated || restarting.Length > 0 || loops.Length > 0;
     }
 
     /// <returns>Whether the view lacks the value. After a refusal it still does, so a review repeats this.</returns>

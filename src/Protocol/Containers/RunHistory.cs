@@ -41,12 +41,15 @@ public sealed record RunHistory
     /// <summary>Since when Docker restarts it; null if it has been stopped, or had recovered before its exit.</summary>
     public TimeSpan? RestartsSince { get; private init; }
 
+    public bool IsInLoop => CrashedRuns.Length == CrashesOfLoop;
+
+    /// <summary>A run of this length ends its restarts.</summary>
+    public TimeSpan RecoveryTime => IsInLoop ? CrashedRuns.Select(run => 2 * run).Append(Steady).Max() : Steady;
+
     private TimeSpan? SignalledAt { get; init; }
 
     /// <summary>The lengths of its last runs, as far back as each has ended in a crash and a restart.</summary>
     private ValueArray<TimeSpan> CrashedRuns { get; init; } = [];
-
-    private bool IsInLoop => CrashedRuns.Length == CrashesOfLoop;
 
     /// <summary>Whether a signal stops any container, whatever its own stop signal.</summary>
     public static bool IsEnd(int signal) => signal is Terminate or Kill;
@@ -93,7 +96,7 @@ public sealed record RunHistory
 
     private RunHistory AtRest() => this with { RunsSince = null, RestartsSince = null, CrashedRuns = [] };
 
-    private bool HasRecovered(TimeSpan now) => IsSteady(now) && !(IsInLoop && now - RunsSince < 2 * CrashedRuns.Max());
+    private bool HasRecovered(TimeSpan now) => now - RunsSince >= RecoveryTime;
 
     private RunHistory AfterExit(int code, TimeSpan now)
     {

@@ -9,6 +9,8 @@ public sealed class CrashTests : EngineTestKit
 {
     private static readonly string Shop = Mesh.EngineId('c');
 
+    private readonly IActorRef _crashes;
+
     public CrashTests()
     {
         Engine.Containers.Add(Mesh.Container('c', "shop", labels: ("meshnet.ingress", "8080:80")));
@@ -17,7 +19,7 @@ public sealed class CrashTests : EngineTestKit
             Announce((DescribeAttribute)question);
             return Acknowledged.Instance;
         };
-        Sys.ActorOf(PropsFactory.Create(() => new CrashesActor(Actors.Mesh)));
+        _crashes = Sys.ActorOf(PropsFactory.Create(() => new CrashesActor(Actors.Mesh)));
         StartTracker();
         Start();
     }
@@ -128,6 +130,50 @@ public sealed class CrashTests : EngineTestKit
         Assert.Empty(Crashes);
     }
 
+    [Fact]
+    public void A_slow_loop_is_listed_for_the_next_daemon_until_it_ends()
+    {
+        for (int crashes = 1; crashes <= 3; crashes++)
+        {
+            Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+            Advance(TimeSpan.FromSeconds(41));
+            Do(() => Engine.EmitExit(Shop, 7));
+        }
+
+        Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+        Assert.Equal(new CrashLoop(Shop, 7, 90), Assert.Single(CrashLoop.On(View, Mesh.Self)));
+        Advance(TimeSpan.FromSeconds(90));
+        Assert.Empty(CrashLoop.On(View, Mesh.Self));
+    }
+
+    [Fact]
+    public void A_loop_that_the_last_daemon_listed_lasts_until_a_run_is_long_enough()
+    {
+        InheritLoop();
+        Advance(TimeSpan.FromSeconds(60));
+        Assert.Single(Crashes);
+
+        Do(() => Engine.EmitExit(Shop, 7));
+        Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+        Advance(TimeSpan.FromSeconds(80));
+        Assert.Single(Crashes);
+
+        Advance(TimeSpan.FromSeconds(10));
+        Assert.Empty(Crashes);
+        Assert.Empty(CrashLoop.On(View, Mesh.Self));
+    }
+
+    [Theory]
+    [InlineData(EngineEventKind.ContainerStopped)]
+    [InlineData(EngineEventKind.ContainerDestroyed)]
+    public void A_loop_that_the_last_daemon_listed_ends_with_a_stop_or_a_removal(EngineEventKind action)
+    {
+        InheritLoop();
+        Assert.Single(Crashes);
+        Become(running: false, restarting: false, action);
+        Assert.Empty(Crashes);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -166,6 +212,14 @@ public sealed class CrashTests : EngineTestKit
 
         Advance(TimeSpan.FromSeconds(12));
         Assert.DoesNotContain(Reported(), problem => problem.Type == ServiceProblems.Crashing);
+    }
+
+    private void InheritLoop()
+    {
+        Do(() => Sys.Stop(_crashes));
+        Announce(new(CrashLoop.Attribute, CrashLoop.Describe([new(Shop, 7, 90)])));
+        Sys.ActorOf(PropsFactory.Create(() => new CrashesActor(Actors.Mesh)));
+        Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
     }
 
     private void Attach() =>

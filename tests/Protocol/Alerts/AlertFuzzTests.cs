@@ -20,6 +20,11 @@ public sealed class AlertFuzzTests
             {
                 Assert.Equal(crashed.ExitCode, CrashedContainer.Parse($"{crashed}")?.ExitCode);
             }
+
+            if (CrashLoop.Parse(Damage(random, "abc\t137\t90"u8)) is { } loop)
+            {
+                Assert.Equal(loop, CrashLoop.Parse(CrashLoop.Describe([loop])));
+            }
         }
     }
 
