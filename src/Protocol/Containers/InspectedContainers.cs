@@ -29,10 +29,4 @@ public sealed record InspectedContainers(
             select container.Id;
         return Running.KeysChangedSince(former.Running, ReferenceEquals).Union(onNewNetwork);
     }
-
-    /// <summary>The gateways of an endpoint's network, if that is not the mesh's and leads outside.</summary>
-    public IEnumerable<IPAddress> ForeignGatewaysOf(EngineEndpoint endpoint) =>
-        Networks.GetValueOrDefault(endpoint.NetworkId) is { Internal: false, Driver: not EngineNames.Driver } network
-            ? network.Gateways.Where(gateway => IPAddress.IsValid(gateway)).Select(IPAddress.Parse)
-            : [];
 }

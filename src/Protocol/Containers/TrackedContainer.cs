@@ -1,6 +1,5 @@
 using MeshNet.Protocol.Egress;
 using MeshNet.Protocol.Endpoints;
-using MeshNet.Protocol.Policy;
 using LabelMap = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 
 namespace MeshNet.Protocol.Containers;
@@ -12,10 +11,9 @@ namespace MeshNet.Protocol.Containers;
 /// <param name="key">Its id or, while that is not known, the path of its namespace or the id of its endpoint.</param>
 internal sealed class TrackedContainer(string key)
 {
-    private const string DefaultBridge = "bridge";
-
     private AccessLabels? _access;
     private string? _service;
+    private ContainerFacts? _facts;
 
     public string Key { get; set; } = key;
 
@@ -135,45 +133,24 @@ internal sealed class TrackedContainer(string key)
     public void Describe(RuleKinds awaited, EngineContainer? row, InspectedContainers inspected)
     {
         Name = (IsAttached ? Endpoints[0].View.Title : row?.Name) ?? Name;
-        LocalContainer next = IsAttached ? DescribeAttached(awaited) : DescribeUnattached(awaited, row);
-        EngineContainerDetails? details = inspected.Running.GetValueOrDefault(Id);
-        next = next with
+        ContainerFacts facts = new(Id, Name, [.. Endpoints.Select(one => one.Facts)], Phase, awaited)
         {
-            Phase = Phase,
+            Access = _access,
+            Service = _service,
             ProcessId = ProcessId,
             Links = Links,
-            Details = details,
-            ForeignGateways = [.. details?.Endpoints.SelectMany(inspected.ForeignGatewaysOf) ?? []],
+            IsForeign = IsForeign,
+            MayJoinMesh = Start is { JoinsMesh: true },
+            Row = row,
+            Details = inspected.Running.GetValueOrDefault(Id),
+            EngineNetworks = inspected.Networks,
         };
-        Current = next == Published ? Published : next;
-    }
-
-    private LocalContainer DescribeAttached(RuleKinds awaited) =>
-        new(Id, Name, [.. Endpoints.Select(one => one.Id)], [.. Endpoints.Select(one => one.Network)])
+        if (facts != _facts)
         {
-            Service = _service ?? WatchLabel.ServiceOf(Endpoints[0].View),
-            Labels = _access,
-            NetworkLists = [.. from one in Endpoints where one.List is not null select (one.Network.Name, one.List)],
-            Routed = [.. Endpoints.Select(one => one.Routed).OfType<RoutedEndpoint>()],
-            IsUnidentified = awaited.HasFlag(RuleKinds.List),
-            AwaitsOutsideRules = awaited.HasFlag(RuleKinds.Outside),
-            IsNew = Endpoints.All(one => one.HasJoined),
-        };
-
-    private LocalContainer DescribeUnattached(RuleKinds awaited, EngineContainer? row)
-    {
-        AccessLabels? labels = _access is null ? null : _access with { IsWatched = false };
-        labels ??= IsForeign ? new(Egress: null, IsWatched: false, Project: "") : null;
-
-        // A starting container may be about to join a network with a list.
-        bool isUnknown = Start is { JoinsMesh: true } || (labels is null && awaited.HasFlag(RuleKinds.List));
-        return new(Id, Name, [LocalContainers.StandInOf(Id)], [])
-        {
-            Labels = isUnknown ? null : labels,
-            IsUnidentified = isUnknown,
-            AwaitsOutsideRules = labels is null ? awaited.HasFlag(RuleKinds.Outside) : labels.Outside is not null,
-            LacksResolver = row?.References is [{ NetworkName: DefaultBridge }],
-        };
+            _facts = facts;
+            LocalContainer next = facts.Describe();
+            Current = next == Published ? Published : next;
+        }
     }
 }
 

@@ -5,23 +5,20 @@ namespace MeshNet.Protocol.Containers;
 /// <summary>One of this host's endpoints, which exists before Docker says whose it is.</summary>
 internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, TrackedContainer container)
 {
-    public NetworkId NetworkId { get; } = network.Id;
+    public EndpointFacts Facts { get; private set; } =
+        new(network.Id, network.Record, NetworkPolicy.EgressListOf(network.Record), view, HasJoined: false);
 
-    public NetworkRecord Network { get; } = network.Record;
+    public NetworkId NetworkId => Facts.NetworkId;
 
-    /// <summary>The network's egress list.</summary>
-    public EgressList? List { get; } = NetworkPolicy.EgressListOf(network.Record);
+    public NetworkRecord Network => Facts.Network;
 
-    public EndpointView View { get; private set; } = view;
+    public EndpointView View => Facts.View;
 
     public EndpointId Id => View.Id;
 
     public TrackedContainer Container { get; set; } = container;
 
     public bool HasExited { get; private set; } = view.HasExited;
-
-    /// <summary>It has joined its namespace under this daemon.</summary>
-    public bool HasJoined { get; private set; }
 
     /// <summary>The container may be about to get a link on a gateway bridge for it.</summary>
     public bool AwaitsGateway { get; set; }
@@ -31,10 +28,6 @@ internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, Tr
 
     /// <summary>It admits nobody until its container's labels are known, which may have a policy.</summary>
     public bool IsClosed { get; set; }
-
-    /// <summary>Null unless its network is routed.</summary>
-    public RoutedEndpoint? Routed =>
-        Network.DriverOptions.IsRouted ? new(NetworkId, View.Mac, [.. Network.AddressesOf(View.Address)]) : null;
 
     /// <summary>A search polls, so it begins during a start only if the first packets depend on the process.</summary>
     public bool NeedsProcess => View.Record.Health != EndpointHealth.Joining || Network.Mtu > 0 || HasOwnGateway;
@@ -46,7 +39,7 @@ internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, Tr
 
     public void Follow(EndpointView now)
     {
-        View = now;
+        Facts = Facts with { View = now };
         HasExited = now.HasExited;
         Told = null;
     }
@@ -54,7 +47,7 @@ internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, Tr
     /// <returns>How DNS must serve it.</returns>
     public EndpointSandbox Join(NameSandbox place, bool usesOwnGateway)
     {
-        HasJoined = true;
+        Facts = Facts with { HasJoined = true };
         HasOwnGateway = usesOwnGateway && !Network.HasNatGateway;
         HasExited = false;
         IsLeaving = false;

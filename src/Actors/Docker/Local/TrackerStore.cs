@@ -18,6 +18,7 @@ internal sealed class TrackerStore(
         new(store, Buckets.BootLabels, row => new WireReader(row).Map(), (writer, labels) => writer.Map(labels));
 
     private ImmutableSortedDictionary<EndpointId, EndpointSandbox> _sandboxes = LocalContainers.None.Sandboxes;
+    private ImmutableSortedDictionary<string, LabelMap>? _lastLabels;
     private string? _error;
 
     public TrackerMemory Read()
@@ -46,10 +47,14 @@ internal sealed class TrackerStore(
         }
 
         _sandboxes = memory.Sandboxes;
-        _labels.KeepOnly(memory.Labels.ContainsKey);
-        foreach ((string id, LabelMap labels) in memory.Labels)
+        if (memory.Labels != _lastLabels)
         {
-            _labels.Put(id, labels);
+            _lastLabels = memory.Labels;
+            _labels.KeepOnly(memory.Labels.ContainsKey);
+            foreach ((string id, LabelMap labels) in memory.Labels)
+            {
+                _labels.Put(id, labels);
+            }
         }
 
         SaveLabels();
