@@ -354,7 +354,7 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
         }
 
         _starting++;
-        _isStartingAlone = true;
+        _isStartingAlone = false;
         Await(
             ReconnectAsync(id, connection.Settings, isConnected: stored!.Has(connection.Settings.Name)),
             () => new Reconnected(connection, Error: null),
@@ -394,7 +394,9 @@ internal sealed class RepairActor : WorkQueueActor, IBlocks
     }
 
     private bool HasRoomFor(string id) =>
-        _starting == 0 || (_starting < StartsAtOnceMax && !_isStartingAlone && _withoutAddress.Contains(id));
+        _starting == 0 || (_starting < StartsAtOnceMax && !_isStartingAlone && LacksFormerAddress(id));
+
+    private bool LacksFormerAddress(string id) => _withoutAddress.Contains(id) || IsCutOff(id);
 
     private void OnStarted(Started step)
     {
