@@ -8,6 +8,7 @@ using MeshNet.Linux.Links;
 using MeshNet.Linux.Namespaces;
 using MeshNet.Linux.Nftables;
 using MeshNet.Linux.Routes;
+using Sets = System.Collections.Generic.Dictionary<string, System.Collections.Immutable.ImmutableSortedSet<string>>;
 
 namespace MeshNet.Features.GatewayBridge;
 
@@ -21,6 +22,9 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     private readonly EngineGatewayRules _engineRules = new(host);
     private readonly LeaseDirectory _leases = new(host.Directory);
     private readonly LeaseFlows _flows = new(host);
+
+    /// <summary>What each table was last given, by its name.</summary>
+    private readonly Dictionary<string, (string Body, Sets Sets)> _tables = [];
 
     /// <summary>The leases that the overlays' namespaces were last set up for, perhaps by a previous daemon.</summary>
     private GatewayLease[] _translated = [];
@@ -123,6 +127,11 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     {
         KernelResult result = new();
         GatewayPlan? trusted = isIncremental && _last?.Ipv6 == plan.Ipv6 ? _last : null;
+        if (trusted is null)
+        {
+            _tables.Clear();
+        }
+
         GatewayPlan? saved = isIncremental ? _saved : null;
         _saved = result.Try(KernelObject.File, _host.Directory, () => _leases.Write(plan, saved)) ? plan : null;
         int bridge = 0;
@@ -168,9 +177,9 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
     private void EnsureIsolation(GatewayPlan plan, GatewayPlan? trusted, KernelResult result)
     {
         GatewayLease[] changed = ChangedLeases(plan, trusted);
-        NftablesTable guard = Table(OwnGatewayRules.BridgeTable, HairpinRules.Isolation());
         bool isNeeded = trusted is null || changed.Any(lease => !lease.Ports.IsEmpty) || !OpenPorts(trusted).SequenceEqual(OpenPorts(plan));
-        bool isGuarded = isNeeded && result.TryEdit(KernelObject.Rules, guard.Name, () => guard.Ensure(HairpinRules.Ports(OpenPorts(plan))));
+        bool isGuarded = isNeeded && EnsureTable(
+            OwnGatewayRules.BridgeTable, HairpinRules.Isolation(), HairpinRules.Ports(OpenPorts(plan)), result);
         foreach (GatewayLease lease in changed)
         {
             string name = GatewayLinks.NameOf(lease.Endpoint);
@@ -257,17 +266,27 @@ public sealed class GatewayKernel(GatewayHost host, HostPorts hostPorts) : IGate
 
     private bool EnsureTables(GatewayPlan plan, KernelResult result)
     {
-        bool isWritten = Ensure(OwnGatewayRules.Table, OwnGatewayRules.Body(plan), OwnGatewayRules.Elements);
+        bool isWritten = Ensure(OwnGatewayRules.Table, OwnGatewayRules.Body(plan), OwnGatewayRules.Elements(plan));
         if (OwnGatewayRules.Ipv6Body(plan) is { } ipv6)
         {
-            isWritten &= Ensure(OwnGatewayRules.Ipv6Table, ipv6, OwnGatewayRules.Ipv6Elements);
+            isWritten &= Ensure(OwnGatewayRules.Ipv6Table, ipv6, OwnGatewayRules.Ipv6Elements(plan));
         }
 
         return isWritten;
 
-        bool Ensure(string name, string body, Func<GatewayPlan, Dictionary<string, ImmutableSortedSet<string>>> sets) =>
-            result.TryEdit(KernelObject.Rules, name, () => Table(name, body).Ensure(sets(plan)));
+        bool Ensure(string name, string body, Sets sets) => EnsureTable(name, body, sets, result);
     }
+
+    /// <summary>A start edits only its own elements, without listing those of all containers.</summary>
+    private bool EnsureTable(string name, string body, Sets sets, KernelResult result) =>
+        result.TryEdit(KernelObject.Rules, name, () =>
+        {
+            NftablesTable table = Table(name, body);
+            bool isKnown = _tables.Remove(name, out (string Body, Sets Sets) former) && former.Body == body;
+            string? edit = isKnown && table.TryChange(former.Sets, sets) ? null : table.Ensure(sets);
+            _tables[name] = (body, sets);
+            return edit;
+        });
 
     /// <summary>Without the setting, it is no fault to have no more outbound IPv6 than a bridge.</summary>
     private static bool NeedsIpv6Forwarding(GatewayPlan plan) => plan is { Ipv6: not null, IsIpv6Automatic: false };

@@ -11,15 +11,14 @@ public sealed class ContainerSide : IDisposable
 
     private const int InterfacesMax = 256;
 
-    private ContainerSide(NetworkNamespace @namespace)
-    {
-        Namespace = @namespace;
-        Netlink = RoutingNetlink.Open(@namespace);
-    }
+    private RoutingNetlink? _netlink;
+
+    private ContainerSide(NetworkNamespace @namespace) => Namespace = @namespace;
 
     public NetworkNamespace Namespace { get; }
 
-    public RoutingNetlink Netlink { get; }
+    /// <exception cref="IOException">The socket, which is opened at the first use, cannot be had.</exception>
+    public RoutingNetlink Netlink => _netlink ??= RoutingNetlink.Open(Namespace);
 
     /// <exception cref="IOException">The process is gone.</exception>
     public static ContainerSide Open(int processId) => new(NetworkNamespace.OpenOfProcess(processId));
@@ -58,7 +57,7 @@ public sealed class ContainerSide : IDisposable
 
     public void Dispose()
     {
-        Netlink.Dispose();
+        _netlink?.Dispose();
         Namespace.Dispose();
     }
 }

@@ -22,7 +22,7 @@ internal sealed class MountedNamespace : IDisposable
 
     /// <summary>Null when there is none.</summary>
     public static MountedNamespace? TryOpen(string path) =>
-        NamespaceFile.IsNamespace(path) ? new MountedNamespace(path, NetworkNamespace.Open(path)) : null;
+        NamespaceFile.TryOpen(path) is { } found ? new(path, found) : null;
 
     /// <summary>Adopts or creates the namespace at a path, and mounts it again if its file was removed.</summary>
     /// <param name="held">The caller's handle, if it has one.</param>
@@ -46,9 +46,9 @@ internal sealed class MountedNamespace : IDisposable
     /// <returns>True when that was needed.</returns>
     private bool Restore()
     {
-        if (NamespaceFile.IsNamespace(_path))
+        using NetworkNamespace? mounted = NamespaceFile.TryOpen(_path);
+        if (mounted is not null)
         {
-            using NetworkNamespace mounted = NetworkNamespace.Open(_path);
             if (mounted.Inode == _namespace.Inode)
             {
                 return false;

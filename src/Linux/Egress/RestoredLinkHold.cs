@@ -30,25 +30,33 @@ internal sealed class RestoredLinkHold(string table, NetworkNamespace host)
         """;
 
     private readonly NftablesTable _table = new(table, [], Body, host);
-    private (ValueArray<string> Names, ValueArray<int> Filtered)? _written;
+    private Written? _written;
 
     /// <param name="names">The links that need a list, whether they exist or not.</param>
     /// <param name="filtered">The indexes of the links that have one.</param>
-    /// <param name="compares">False only checks that the table exists, unless the links have changed.</param>
+    /// <param name="compares">False does not list the table while it is as it was last written.</param>
     public void Ensure(ValueArray<string> names, ValueArray<int> filtered, bool compares = true)
     {
-        if (!compares && _written == (names, filtered) && (names.IsEmpty || NftablesTable.Exists(table, host)))
-        {
-            return;
-        }
-
-        _written = null;
-        Dictionary<string, ImmutableSortedSet<string>> sets = new()
+        Written? former = compares ? null : _written;
+        bool isSame = former is not null && (former.Names, former.Filtered) == (names, filtered);
+        Dictionary<string, ImmutableSortedSet<string>> sets = isSame ? former!.Sets : new()
         {
             ["listed"] = NftablesTable.Elements(names),
             ["filtered"] = NftablesTable.Elements(filtered),
         };
-        _ = names.IsEmpty ? _table.Delete() : _table.Ensure(sets);
-        _written = (names, filtered);
+        _written = null;
+        if (names.IsEmpty && !isSame)
+        {
+            _table.Delete();
+        }
+        else if (!names.IsEmpty && (former is null || !_table.TryChange(former.Sets, sets)))
+        {
+            _table.Ensure(sets);
+        }
+
+        _written = new(names, filtered, sets);
     }
+
+    private sealed record Written(
+        ValueArray<string> Names, ValueArray<int> Filtered, Dictionary<string, ImmutableSortedSet<string>> Sets);
 }

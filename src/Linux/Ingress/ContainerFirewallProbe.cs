@@ -65,7 +65,7 @@ public static class ContainerFirewallProbe
     {
         NftablesTable table = new(Table, [Arrived, Passed, Replied, Left], Body, container);
         table.Ensure();
-        TableContents? before = table.Read(sets: []);
+        TableContents? before = table.Read();
         SocketType type = protocol == "tcp" ? SocketType.Stream : SocketType.Dgram;
         using Socket socket = host.CreateSocket(AddressFamily.InterNetwork, type);
         socket.Ttl = IngressMark.Ttl;
@@ -81,7 +81,7 @@ public static class ContainerFirewallProbe
             // A TCP connection never completes. The counters tell what became of the packet.
         }
 
-        TableContents? after = table.Read(sets: []);
+        TableContents? after = table.Read();
 
         // Closing without a timeout sends a reset, which ends the container's half-open connection.
         socket.Close(timeout: 0);

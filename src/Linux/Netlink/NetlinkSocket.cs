@@ -52,16 +52,22 @@ public sealed class NetlinkSocket : IDisposable
 
     /// <summary>Sends the one message of <paramref name="request"/> and waits for the kernel's acknowledgement.</summary>
     /// <exception cref="NetlinkException">The kernel refused.</exception>
-    internal void Execute(NetlinkWriter request, string operation)
+    internal void Execute(NetlinkWriter request, string operation) => TryExecute(request, operation, expected: 0);
+
+    /// <summary>The same, where one error is the usual answer, and so is neither thrown nor counted.</summary>
+    /// <returns>False for that error.</returns>
+    internal bool TryExecute(NetlinkWriter request, string operation, int expected)
     {
         lock (_lock)
         {
             uint sequence = Send(request, NLM_F_ACK, operation);
             NetlinkAnswer answer = Receive<int>(sequence, operation, NoItems, items: null);
-            if (!answer.IsSuccess)
+            if (!answer.IsSuccess && answer.Errno != expected)
             {
                 throw Refusal(answer, operation);
             }
+
+            return answer.IsSuccess;
         }
     }
 

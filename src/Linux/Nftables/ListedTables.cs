@@ -28,7 +28,7 @@ internal static class ListedTables
         }
 
         Listing? known = s_listings.GetValueOrDefault((cookie, table));
-        if (known?.Generation == generation && known.Body == body && known.Contents.IsStatic(sets))
+        if (known?.Generation == generation && known.Body == body && known.Contents?.IsStatic(sets) != false)
         {
             return known.Contents;
         }
@@ -39,7 +39,7 @@ internal static class ListedTables
         }
 
         TableContents? contents = list();
-        if (contents?.IsStatic(sets) == true)
+        if (contents?.IsStatic(sets) != false)
         {
             s_listings[(cookie, table)] = new(generation, body, contents);
         }
@@ -59,5 +59,6 @@ internal static class ListedTables
         }
     }
 
-    private sealed record Listing(uint Generation, string Body, TableContents Contents);
+    /// <param name="Contents">Null if there was no such table.</param>
+    private sealed record Listing(uint Generation, string Body, TableContents? Contents);
 }

@@ -27,15 +27,14 @@ public static class NftablesQueries
         return (socket.NamespaceCookie, generation);
     }
 
-    /// <summary>The packets of a named counter in a table of the inet family; 0 if there is none.</summary>
+    /// <summary>The packets of a named counter; 0 if there is none.</summary>
+    /// <param name="table">Family and name.</param>
     /// <exception cref="NetlinkException">nftables cannot be queried.</exception>
     public static long Packets(NetworkNamespace inside, string table, string counter)
     {
         NetlinkWriter request = new();
-        using (request.Message(NFT_GETOBJ, 0))
+        using (TableName.Parse(table).Message(request, NFT_GETOBJ))
         {
-            request.Structure(new NetfilterHeader { Family = NFPROTO_INET });
-            request.Attribute(NFTA_TABLE, table);
             request.Attribute(NFTA_OBJ_NAME, counter);
             request.Attribute(NFTA_OBJ_TYPE, BinaryPrimitives.ReverseEndianness(NFT_OBJECT_COUNTER));
         }

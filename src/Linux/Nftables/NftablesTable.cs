@@ -61,7 +61,10 @@ public sealed class NftablesTable(
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public TableContents? Read() => TableContents.Read(_table, networkNamespace, (_, _) => true);
 
-    /// <summary>The same, but a dynamic set, which can be huge, reads as empty unless it is one of these.</summary>
+    /// <summary>
+    /// The same, but a dynamic set, which can be huge, reads as empty unless it is one of these. The named counters may
+    /// be as old as the last transaction.
+    /// </summary>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>
     public TableContents? Read(IEnumerable<string> sets)
     {
@@ -103,7 +106,7 @@ public sealed class NftablesTable(
             return present is null ? $"wrote table {name}" : $"restored table {name}";
         }
 
-        int edits = Edit(present, all);
+        int edits = Edit(present.Layouts, present.Sets, all);
         if (edits == 0)
         {
             return null;
@@ -129,27 +132,23 @@ public sealed class NftablesTable(
         batch.Commit(networkNamespace, $"add elements to table {name}");
     }
 
-    /// <summary>Removes elements without listing the table.</summary>
-    /// <returns>False if the table or one of them is missing, and then none is removed.</returns>
+    /// <summary>Edits elements without listing the table, for a caller that knows what it has written before.</summary>
+    /// <returns>False, with nothing changed, if the table is missing or its elements forbid the edit.</returns>
     /// <exception cref="NftablesException">nftables rejected the change for another reason.</exception>
-    public bool TryRemove(IReadOnlyDictionary<string, ImmutableSortedSet<string>> elements)
+    public bool TryChange(
+        IReadOnlyDictionary<string, ImmutableSortedSet<string>> former,
+        IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted)
     {
-        ArgumentNullException.ThrowIfNull(elements);
-        NftablesBatch batch = new();
-        foreach ((string set, ImmutableSortedSet<string> some) in elements)
-        {
-            batch.DeleteElements(_table, set, Expected.Layouts[set].Parse(some));
-        }
-
         try
         {
-            batch.Commit(networkNamespace, $"remove elements from table {name}");
-            return true;
+            return Edit(Expected.Layouts, former, wanted) > 0 || Exists(name, networkNamespace);
         }
-        catch (NftablesException refusal) when (refusal.Errno == LibC.ENOENT)
+        catch (NftablesException refusal) when (IsConflict(refusal.Errno))
         {
             return false;
         }
+
+        static bool IsConflict(int? errno) => errno == LibC.ENOENT || errno == LibC.EEXIST || errno == LibC.EBUSY;
     }
 
     /// <summary>Removes elements, chosen by set and element, if there is such a table.</summary>
@@ -159,7 +158,7 @@ public sealed class NftablesTable(
         ArgumentNullException.ThrowIfNull(isGone);
         if (Read() is { } present)
         {
-            Edit(present, present.Sets.ToDictionary(
+            Edit(present.Layouts, present.Sets, present.Sets.ToDictionary(
                 set => set.Key, set => set.Value.Where(element => !isGone(set.Key, element)).ToImmutableSortedSet(StringComparer.Ordinal)));
         }
     }
@@ -191,17 +190,25 @@ public sealed class NftablesTable(
             : [];
 
     /// <returns>The number of elements that were added or removed.</returns>
-    private int Edit(TableContents present, IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted)
+    private int Edit(
+        Dictionary<string, SetLayout> layouts,
+        IReadOnlyDictionary<string, ImmutableSortedSet<string>> present,
+        IReadOnlyDictionary<string, ImmutableSortedSet<string>> wanted)
     {
         NftablesBatch batch = new();
         int edits = 0;
         foreach ((string set, ImmutableSortedSet<string> elements) in wanted)
         {
-            SetLayout layout = present.Layouts[set];
-            ImmutableSortedSet<string> gone = present.ElementsOf(set).Except(elements);
-            ImmutableSortedSet<string> added = elements.Except(present.ElementsOf(set));
-            edits += gone.Count + added.Count;
-            if (layout.HasIntervals && gone.Count + added.Count > 0)
+            if (elements.SequenceEqual(present[set]))
+            {
+                continue;
+            }
+
+            SetLayout layout = layouts[set];
+            string[] gone = [.. Enumerable.Except(present[set], elements)];
+            string[] added = [.. Enumerable.Except(elements, present[set])];
+            edits += gone.Length + added.Length;
+            if (layout.HasIntervals && gone.Length + added.Length > 0)
             {
                 // Parsing all intervals together finds the overlaps that the kernel lets through.
                 batch.FlushSet(_table, set);

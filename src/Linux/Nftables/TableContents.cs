@@ -53,9 +53,9 @@ public sealed class TableContents
 
     public long PacketsOf(string set, string element) => _elementPackets.GetValueOrDefault((set, element));
 
-    /// <summary>Whether only a transaction can change this listing, with the elements of these sets.</summary>
-    internal bool IsStatic(IEnumerable<string> sets) => _counters.Count + _elementPackets.Count == 0
-        && !sets.Any(set => Layouts.GetValueOrDefault(set) is { IsDynamic: true });
+    /// <summary>Whether only a transaction can change the rules, and the elements of these sets.</summary>
+    internal bool IsStatic(IEnumerable<string> sets) =>
+        _elementPackets.Count == 0 && !sets.Any(set => Layouts.GetValueOrDefault(set) is { IsDynamic: true });
 
     /// <returns>Null if there is no such table. One that is too large to list reads as empty, to be replaced.</returns>
     /// <exception cref="NftablesException">nftables cannot be queried.</exception>

@@ -149,7 +149,11 @@ public sealed class OverlayNetwork : IDisposable
 
     /// <summary>Reads and resets the counters of denied packets and of watched containers' connections.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>
-    public ImmutableArray<InboundCount> TakeCounts() => Read(hidden => hidden.Policy.TakeCounts(), absent: []);
+    public ImmutableArray<InboundCount> TakeCounts()
+    {
+        using NetworkNamespace? hidden = NamespaceFile.TryOpen(_path);
+        return hidden is null ? [] : PolicyTable.TakeCounts(hidden);
+    }
 
     /// <summary>The ports on which the anti-spoofing filter has dropped a frame within the last minute.</summary>
     /// <exception cref="IOException">nftables cannot be queried.</exception>

@@ -27,15 +27,15 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     public string? Ensure(OverlayPlan plan)
     {
         NftablesTable table = plan.IsPolicyDryRun ? _counting : _enforcing;
-        TableContents? present = table.Read();
         Dictionary<string, ImmutableSortedSet<string>> wanted = PolicyRules.Elements(plan.Locals);
+        TableContents? present = table.Read(wanted.Keys);
         _inherited = plan.KeepsUnknown
             ? wanted.ToDictionary(set => set.Key, set => (_inherited?[set.Key] ?? present?.ElementsOf(set.Key) ?? []).Except(set.Value))
             : null;
         if (present is not null && table.IsOutdated(present))
         {
             // An upgrade may replace the table, and replies to open UDP flows must still pass (I3).
-            wanted[PolicyRules.Asked] = present.ElementsOf(PolicyRules.Asked);
+            wanted[PolicyRules.Asked] = table.Read()?.ElementsOf(PolicyRules.Asked) ?? [];
         }
 
         UnplannedPorts unknown = new(plan, links);
@@ -78,7 +78,8 @@ internal sealed class PolicyTable(NetworkNamespace hidden, LinkOperations links)
     }
 
     /// <summary>Takes what was denied, or would have been in a dry run, and what watched containers admitted.</summary>
-    public ImmutableArray<InboundCount> TakeCounts() => CounterSets.Take(hidden, PolicyRules.Table, Decode);
+    public static ImmutableArray<InboundCount> TakeCounts(NetworkNamespace overlay) =>
+        CounterSets.Take(overlay, PolicyRules.Table, Decode);
 
     /// <summary>A key has 16 bytes for the link's name, 8 for the MAC, and 8 more unless it counts pings.</summary>
     private static InboundCount? Decode(CountedElement one)

@@ -56,14 +56,14 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     private string? Write(OverlayPlan plan)
     {
         _written = null;
-        TableContents? contents = _table.Read();
-        Spoofed = contents?.PacketsOf(SpoofingRules.Spoofed) ?? 0;
+        Dictionary<string, ImmutableSortedSet<string>> wanted = SpoofingRules.Elements(plan, plan.Locals);
+        TableContents? contents = _table.Read(wanted.Keys);
+        Spoofed = contents is null ? 0 : NftablesQueries.Packets(hidden, SpoofingRules.Table, SpoofingRules.Spoofed);
         if (plan.AllowsSpoofing)
         {
             return _table.Delete();
         }
 
-        Dictionary<string, ImmutableSortedSet<string>> wanted = SpoofingRules.Elements(plan, plan.Locals);
         UnplannedPorts unplanned = new(plan, links);
         string? change = _table.Ensure(contents, wanted, unplanned.Keep);
         _written = wanted.ToDictionary(set => set.Key, set => set.Value.Union(contents?.ElementsOf(set.Key).Where(element => unplanned.Keep(set.Key, element)) ?? []));
@@ -74,12 +74,12 @@ internal sealed class SpoofingTable(NetworkNamespace hidden, LinkOperations link
     public void Remove(string linkName)
     {
         Dictionary<string, ImmutableSortedSet<string>>? known = _written;
-        Dictionary<string, ImmutableSortedSet<string>>? gone =
-            known?.ToDictionary(set => set.Key, set => set.Value.Where(IsOfLink).ToImmutableSortedSet(StringComparer.Ordinal));
+        Dictionary<string, ImmutableSortedSet<string>>? kept =
+            known?.ToDictionary(set => set.Key, set => set.Value.Except(set.Value.Where(IsOfLink)));
         _written = null;
-        if (gone is not null && _table.TryRemove(gone))
+        if (kept is not null && _table.TryChange(known!, kept))
         {
-            _written = known!.ToDictionary(set => set.Key, set => set.Value.Except(gone[set.Key]));
+            _written = kept;
         }
         else
         {

@@ -57,7 +57,7 @@ public sealed class UnderlayTable(IHostNamespace host, ushort port, string noteF
     /// <exception cref="IOException">nftables cannot be queried.</exception>
     public (long Strangers, long Containers) CountRefused()
     {
-        string table = UnderlayRules.TableName(port);
+        string table = _table.Name;
         return (NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Strangers), NftablesQueries.Packets(host.Namespace, table, UnderlayRules.Containers));
     }
 

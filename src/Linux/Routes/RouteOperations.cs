@@ -45,16 +45,10 @@ public sealed class RouteOperations(NetlinkSocket socket)
     /// <summary>Adds the route unless its table has one with the same destination and metric.</summary>
     internal bool AddIfMissing(Route route)
     {
-        try
-        {
-            Add(route);
-            return true;
-        }
-        catch (NetlinkException refusal) when (refusal.Errno == EEXIST)
-        {
-            // Trying is cheaper than listing the routes, of which a host may have a million.
-            return false;
-        }
+        // Trying is cheaper than listing the routes, of which a host may have a million.
+        NetlinkWriter request = new();
+        RouteCodec.Write(request, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, route);
+        return socket.TryExecute(request, $"add route {route}", expected: EEXIST);
     }
 
     /// <summary>Adds the route, or overwrites the one with the same destination and metric.</summary>

@@ -65,14 +65,20 @@ public static class NamespaceFile
     /// <summary>True when a network namespace is mounted on the file.</summary>
     public static bool IsNamespace(string path)
     {
+        using NetworkNamespace? opened = TryOpen(path);
+        return opened is not null;
+    }
+
+    /// <returns>Null unless a network namespace is mounted on the file.</returns>
+    public static NetworkNamespace? TryOpen(string path)
+    {
         try
         {
-            using NetworkNamespace opened = NetworkNamespace.Open(path);
-            return true;
+            return NetworkNamespace.Open(path);
         }
         catch (SystemCallException exception) when (exception.Errno == ENOENT || exception.Errno == EINVAL)
         {
-            return false;
+            return null;
         }
     }
 

@@ -45,6 +45,36 @@ public sealed class NftablesTableTests
             new NftablesTable(Name, [], Static, host.Namespace).Read(["s"])!;
     }
 
+    [PrivilegedFact]
+    public void A_remembered_absence_ends_when_the_table_is_made()
+    {
+        using TestNamespace host = new("nft");
+        NftablesTable table = new(Name, ["hits"], Body, host.Namespace);
+        Assert.Null(table.Read(sets: []));
+
+        host.Execute("nft", $"add table {Name}");
+        Assert.NotNull(table.Read(sets: []));
+    }
+
+    [PrivilegedFact]
+    public void A_change_without_a_listing_is_refused_whole_unless_the_table_is_as_it_was_written()
+    {
+        using TestNamespace host = new("nft");
+        NftablesTable table = new(Name, ["hits"], Body, host.Namespace);
+        var first = Only("ports", ["eth0", "eth1"]);
+        var second = Only("ports", ["eth1", "eth2"]);
+        Assert.False(table.TryChange(first, first));
+        Assert.False(table.TryChange(first, second));
+
+        table.Ensure(first);
+        Assert.True(table.TryChange(first, first));
+        Assert.True(table.TryChange(first, second));
+        Assert.Equal(["eth1", "eth2"], table.Read()!.ElementsOf("ports"));
+
+        Assert.False(table.TryChange(first, Only("ports", ["eth3"])));
+        Assert.Equal(["eth1", "eth2"], table.Read()!.ElementsOf("ports"));
+    }
+
     /// <summary>With a wrong count, reading one container's table dumps the chains of all, or misses one.</summary>
     [PrivilegedFact]
     public void A_netdev_tables_chains_are_counted_without_its_anonymous_sets()
