@@ -18,8 +18,8 @@ internal static partial class ContainerConfigFile
     {
         try
         {
-            DirectoryInfo containers = new($"{engineRoot}/containers");
-            return [.. containers.EnumerateDirectories().Select(one => one.Name)];
+            // A DirectoryInfo would cost a system call for each.
+            return [.. Directory.EnumerateDirectories($"{engineRoot}/containers").Select(one => Path.GetFileName(one))];
         }
         catch (UnauthorizedAccessException denied)
         {

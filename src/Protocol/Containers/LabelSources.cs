@@ -24,6 +24,9 @@ internal sealed class LabelSources(ImmutableSortedDictionary<string, LabelMap> s
 
     private readonly SortedDictionary<string, RuleKinds> _files = new(StringComparer.Ordinal);
 
+    /// <summary>Every join of a boot asks for them, and to read an allow rule takes a parser.</summary>
+    private (ImmutableSortedDictionary<string, LabelMap>? Of, RuleKinds Rules) _ofStored;
+
     public ContainerTable Table { get; private set; } = ContainerTable.Empty;
 
     public ImmutableSortedDictionary<string, LabelMap> Stored { get; private set; } = stored;
@@ -36,8 +39,15 @@ internal sealed class LabelSources(ImmutableSortedDictionary<string, LabelMap> s
         Of(id) is { } labels ? RulesIn(labels) : _files.GetValueOrDefault(id) | _files.GetValueOrDefault(Unlisted);
 
     /// <summary>The rules that a container may have whose id is not known.</summary>
-    public RuleKinds RulesOfAny() =>
-        Stored.Values.Select(RulesIn).Concat(_files.Values).Aggregate(RuleKinds.None, (all, one) => all | one);
+    public RuleKinds RulesOfAny()
+    {
+        if (_ofStored.Of != Stored)
+        {
+            _ofStored = (Stored, Stored.Values.Aggregate(RuleKinds.None, (all, labels) => all | RulesIn(labels)));
+        }
+
+        return _files.Values.Aggregate(_ofStored.Rules, (all, one) => all | one);
+    }
 
     /// <summary>Whether only the lack of a file keeps a container closed.</summary>
     public bool IsUnread(string id) => _files.GetValueOrDefault(id).HasFlag(RuleKinds.Unread);
