@@ -22,5 +22,5 @@ public sealed record TraceTarget(string Name, PortRange? Port)
     /// <exception cref="ControlException">The text is not one port.</exception>
     public static PortRange ParsePort(string text) => PortRange.ParseLabel(text) is { Count: 1 } port
         ? port
-        : throw ControlException.BadRequest($"'{text}' is not a port: write it like db:5432 or dns:53/udp");
+        : throw ControlException.BadRequest($"'{text}' is not a port: write one such as 5432 or 53/udp");
 }
