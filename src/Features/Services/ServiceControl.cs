@@ -129,8 +129,8 @@ internal sealed class ServiceControl(IMeshAccess mesh) : IServiceControl
         string[] unaware = [.. chosen.Unaware.Select(host => ServiceReasons.NameOf(view, host))];
         return unaware.Length == 0
             ? ""
-            : $". Not confirmed by {Printable.List(unaware)}. A host that is off follows when it is back, and one "
-                + "of an older version when it is upgraded";
+            : $". Not confirmed by {Printable.List(unaware)}. A host takes over the choice as soon as it is "
+                + "reachable and runs version 0.8.0 or later";
     }
 
     private Task<MeshView> ViewAsync(CancellationToken cancellation) =>

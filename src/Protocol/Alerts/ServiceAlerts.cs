@@ -16,10 +16,13 @@ public static class ServiceAlerts
     public static IEnumerable<Alert> AddTo(IEnumerable<Alert> reported, MeshView view, MembershipView members)
     {
         Alert[] others = [.. reported.Where(one => !Begins(one, ServiceProblems.Failed.Code))];
-        return others.Concat(
-            from health in ServiceHealth.WithFailures(view)
-            where health.State == ServiceState.Failed
-            select new Alert(TitleOf(health), "", $"{ServiceProblems.Of(health)}")
+        ServiceHealth[] failed = [.. ServiceHealth.WithFailures(view).Where(one => one.State == ServiceState.Failed)];
+
+        // A failed service's line also says that its clients wait for the chosen host.
+        HashSet<string> repeated = [.. failed.Select(one => $"{ServiceProblems.ChosenIsDown.Code} {one.Subject}")];
+        return others.Select(one => repeated.Contains(one.Title) ? one with { IsExplained = true } : one).Concat(
+            from health in failed
+            select new Alert(TitleOf(health), "", $"{ServiceProblems.Of(health)} [{ServiceProblems.Failed.Code}]")
             {
                 IsExplained = ServiceProblems.IsRestored(health, view, members) || IsCrashLoop(health),
             });

@@ -57,14 +57,21 @@ public sealed record ServiceHealth(
     public string Advice => State switch
     {
         ServiceState.Healthy => "",
-        ServiceState.Idle => InUse.FirstOrDefault()?.Advice ?? "start it, if it should run",
-        _ => Failures.First().Advice,
+        ServiceState.Idle when InUse.Any() => InUse.First().Advice,
+        ServiceState.Idle => string.Join("; ", ["start it, if it should run", .. OtherHostsAdvice]),
+        _ when Failures.First() is { State: ContainerState.HostDead } lost && KeptAdvice.Length > 0 =>
+            $"bring {lost.HostName} back; {KeptAdvice}",
+        _ => string.Join("; ", [Failures.First().Advice, .. OtherHostsAdvice]),
     };
 
     /// <summary>The host with which clients stay, for its data or by choice; null if they use all.</summary>
     private NodeId? KeptHost { get; init; }
 
     private string KeptReason { get; init; } = "";
+
+    private string KeptAdvice { get; init; } = "";
+
+    private string[] OtherHostsAdvice => KeptAdvice.Length > 0 ? [KeptAdvice] : [];
 
     private IEnumerable<ContainerHealth> InUse => Containers.Where(one => (KeptHost ?? one.Host) == one.Host);
 
@@ -103,7 +110,8 @@ public sealed record ServiceHealth(
         {
             Service = service,
             KeptHost = kept?.Host,
-            KeptReason = kept?.Explain(view) ?? "",
+            KeptReason = kept?.Why(view) ?? "",
+            KeptAdvice = kept?.Advise(view) ?? "",
         };
     }
 

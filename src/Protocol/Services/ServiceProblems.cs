@@ -13,7 +13,7 @@ public static class ServiceProblems
             + "all other hosts use the first one named",
         Remedy.Steps(
             "if it is one database, send all clients to the host with the right data, as with "
-            + "'meshnet service use {service} {likely}'. If the containers are replicas or the members of a cluster, "
+            + "'meshnet service use {service} {likely}'. Only if every copy may take writes, as in a cluster, "
             + "run 'meshnet service use {service} --all'"))
     {
         Delay = TimeSpan.FromSeconds(3),
@@ -34,7 +34,8 @@ public static class ServiceProblems
     {
         Help = "Containers with that name run, but MeshNet cannot know whether the client means them. "
             + "`meshnet service inspect NAME` shows who gets which container. An ambiguous name is reported until "
-            + "2 minutes after the last lookup.",
+            + "2 minutes after the last lookup. The same code is reported if the host that was chosen for a service is "
+            + "dead or runs none of its containers, and if a name stays reserved for a removed container.",
     };
 
     public static readonly ProblemType<(string service, string host)> Reserved = new(

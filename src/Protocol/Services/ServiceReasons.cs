@@ -5,7 +5,26 @@ public static class ServiceReasons
 {
     /// <summary>Why the client gets those containers; empty if one service has the name and all may answer.</summary>
     public static string Explain(this ServiceAnswer answer, MeshView view) =>
+        answer.Advise(view) is [_, ..] advice ? $"{answer.Why(view)}: {advice}" : answer.Why(view);
+
+    /// <summary>The same without the advice.</summary>
+    public static string Why(this ServiceAnswer answer, MeshView view) =>
         string.Join("; ", new[] { OfName(answer), OfCopy(answer, view) }.Where(part => part.Length > 0));
+
+    /// <summary>How clients that wait for one host get to another; empty if they do not wait, or none runs.</summary>
+    public static string Advise(this ServiceAnswer answer, MeshView view)
+    {
+        if (!answer.IsWaiting || answer.Members.Readiest.FirstOrDefault(any => !any.IsOnDeadHost) is not { } other)
+        {
+            return "";
+        }
+
+        string host = NameOf(view, other.Owner);
+        string one = ShellCommand.Of($"meshnet service use {answer.Service} {host}");
+        string all = ShellCommand.Of($"meshnet service use {answer.Service} --all");
+        return $"to use {host} instead, promote its copy if that is a standby, and run '{one}'. "
+            + $"Only if every copy may take writes, run '{all}'";
+    }
 
     /// <summary>The names that reach each of the projects that share a name.</summary>
     public static string Alternatives(this ServiceAnswer answer) =>
@@ -45,14 +64,7 @@ public static class ServiceReasons
             return reason;
         }
 
-        reason += answer.Eligible.Readiest.IsEmpty ? ", but no container runs there" : ", but that host is dead";
-        if (answer.Members.Readiest.FirstOrDefault(member => !member.IsOnDeadHost) is not { } other)
-        {
-            return reason;
-        }
-
-        string one = ShellCommand.Of($"meshnet service use {answer.Service} {NameOf(view, other.Owner)}");
-        string all = ShellCommand.Of($"meshnet service use {answer.Service} --all");
-        return $"{reason}. To use another host, run '{one}', or for replicas '{all}'";
+        string obstacle = answer.Eligible.Readiest.IsEmpty ? "no container runs there" : "that host is dead";
+        return $"{reason}, but {obstacle}";
     }
 }

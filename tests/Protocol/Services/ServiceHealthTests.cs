@@ -34,13 +34,30 @@ public sealed class ServiceHealthTests
         MeshView view = new DrawnMesh([s_first], []) { DeadHost = 1 }.ViewOn(3);
 
         Problem problem = Assert.Single(ProblemsOf(view));
-        Alert reported = new($"{problem.Type.Code} {problem.Subject}", "host2", $"{problem}");
+        Alert reported = new($"{problem.Type.Code} {problem.Subject}", "host2", $"{problem} [service-failed]");
 
         Assert.Equal(
             "service shop/web in network demo has no healthy container: c1 is on host1, which is unreachable: "
                 + "bring host1 back, or start the service on another host",
             $"{problem}");
         Assert.Equal([reported with { Host = "" }], ServiceAlerts.AddTo([reported], view, s_members));
+    }
+
+    [Fact]
+    public void The_death_of_a_chosen_host_is_posted_once_with_advice_that_is_safe_for_a_standby()
+    {
+        DrawnMesh mesh = new([s_first, s_second], []) { DeadHost = 1, Choices = new() { ["shop/web"] = 1 } };
+        Alert waiting = new("service-name-unanswered shop/web", "host2", "the clients get no answer");
+
+        IEnumerable<Alert> alerts = ServiceAlerts.AddTo([waiting], mesh.ViewOn(3), s_members);
+
+        Alert posted = Assert.Single(alerts, one => !one.IsExplained);
+        Assert.EndsWith(
+            "host1 was chosen for shop/web, but that host is dead: bring host1 back; to use host2 instead, promote its "
+                + "copy if that is a standby, and run 'meshnet service use shop/web host2'. Only if every copy may "
+                + "take writes, run 'meshnet service use shop/web --all' [service-failed]",
+            posted.Text,
+            StringComparison.Ordinal);
     }
 
     [Theory]
