@@ -31,7 +31,7 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
     /// <summary>The newest first.</summary>
     private List<CrashedContainer> _crashed = [];
 
-    /// <summary>Those that the last daemon has listed.</summary>
+    /// <summary>Those that the last daemon has listed, until this one reports them by its own count.</summary>
     private List<CrashLoop> _inherited = [];
     private Histories? _histories;
     private Histories? _reviewed;
@@ -186,7 +186,8 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
         _inherited.RemoveAll(one => !one.Continues(_histories!.GetValueOrDefault(one.Id), Now));
         RunHistory[] restarting =
             [.. _histories!.Values.Where(one => one.IsRestarting(Now) && IsOfMesh(one.Row!, view))];
-        IEnumerable<RunHistory> lasting = restarting.Where(one => Now - one.RestartsSince >= s_loopDelay);
+        RunHistory[] lasting = [.. restarting.Where(one => Now - one.RestartsSince >= s_loopDelay)];
+        _inherited.RemoveAll(loop => lasting.Any(found => found.IsInLoop && found.Row!.Id == loop.Id));
         List<string> lines = [];
         List<Problem> problems = [];
         foreach (RunHistory loop in lasting.Union(_inherited.Select(one => _histories[one.Id])))
@@ -213,7 +214,8 @@ public sealed class CrashesActor : CoalescingActor, IWithTimers
             select IngressProblems.Crashing.Raise($"{one.Name} {port.Ports}", ($"{port.Ports}", port.Count, one.Name)));
         _problems.Report(problems);
         string value = string.Join('\n', lines.Take(CrashingContainer.PerHostMax));
-        CrashLoop[] loops = [.. _inherited, .. restarting.Where(one => one.IsInLoop).Select(CrashLoop.Of)];
+        CrashLoop[] loops =
+            [.. _inherited.UnionBy(restarting.Where(one => one.IsInLoop).Select(CrashLoop.Of), one => one.Id)];
         bool isOutdated = Announce(view, CrashingContainer.Attribute, value);
         isOutdated |= Announce(view, CrashLoop.Attribute, CrashLoop.Describe(loops));
         return isOutdated || restarting.Length > 0 || loops.Length > 0;

@@ -29,9 +29,9 @@ public sealed record CrashLoop(string Id, int ExitCode, ushort RecoverySeconds)
         return new(history.Row!.Id, history.Exit!.ErrorCode, (ushort)(steps * RoundingSeconds));
     }
 
-    /// <summary>Whether a later daemon has seen neither the end of this loop nor a whole loop of its own.</summary>
+    /// <summary>Whether a later daemon has not seen the end of this loop.</summary>
     public bool Continues(RunHistory? history, TimeSpan now) =>
-        history is { IsInLoop: false, Exit: not { ErrorCode: 0 } }
+        history is { Exit: not { ErrorCode: 0 } }
         && history.Row is { Running: true } or { Restarting: true } or { IsFromFile: true }
         && !(now - history.RunsSince >= TimeSpan.FromSeconds(RecoverySeconds));
 

@@ -163,6 +163,22 @@ public sealed class CrashTests : EngineTestKit
         Assert.Empty(CrashLoop.On(View, Mesh.Self));
     }
 
+    [Fact]
+    public void A_loop_that_the_last_daemon_listed_is_reported_without_a_gap_while_it_goes_on()
+    {
+        InheritLoop();
+        for (int second = 1; second <= 200; second++)
+        {
+            Advance(TimeSpan.FromSeconds(1));
+            Assert.Single(Crashes);
+            if (second % 40 == 0)
+            {
+                Do(() => Engine.EmitExit(Shop, 7));
+                Become(running: true, restarting: false, EngineEventKind.ContainerStarted);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(EngineEventKind.ContainerStopped)]
     [InlineData(EngineEventKind.ContainerDestroyed)]
