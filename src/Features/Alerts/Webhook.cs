@@ -47,7 +47,8 @@ public sealed class Webhook(Uri url)
             return new(failure.HttpRequestError switch
             {
                 HttpRequestError.NameResolutionError => "the server's name does not resolve",
-                HttpRequestError.SecureConnectionError => "TLS failed: check the server's certificate",
+                HttpRequestError.SecureConnectionError =>
+                    "TLS failed, as it does if this host does not trust the server's certificate",
                 HttpRequestError.ConnectionError => "the server cannot be reached",
                 _ => "the server sent no valid HTTP answer",
             });

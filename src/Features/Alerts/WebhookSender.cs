@@ -135,8 +135,11 @@ public sealed class WebhookSender : IAsyncDisposable
         if (failure is null)
         {
             _log.Confirm(message, Now);
+            return;
         }
-        else if (failure.MayBeAboutContent)
+
+        _system.Log.Warning("webhook: {0}; not posted: {1}", failure.Reason, message.Text.ReplaceLineEndings(" | "));
+        if (failure.MayBeAboutContent)
         {
             _log.Refuse(message);
         }

@@ -66,16 +66,17 @@ public sealed class AlertLog
 
         string[] ended = [.. _posted.Open.Where(title => HasEnded(_entries[title], now))];
         string[] begun = FindBegun(OpenMax - _posted.Open.Length, now);
-        string[] due = [.. begun.Union(ended).OrderBy(title => _entries[title].Refusals)];
+        string[] due =
+            [.. begun.Union(ended).OrderBy(title => (_entries[title].WasRefusedAlone, _entries[title].Refusals))];
         if (due.Length == 0)
         {
             return null;
         }
 
         // What the server has refused goes alone, and after all else, so that it blocks nothing.
-        bool isNew = _entries[due[0]].Refusals == 0;
+        Entry first = _entries[due[0]];
         List<string> lines = [];
-        foreach (string title in isNew ? due.TakeWhile(title => _entries[title].Refusals == 0) : due[..1])
+        foreach (string title in first.Refusals == 0 ? due.TakeWhile(title => _entries[title].Refusals == 0) : due[..1])
         {
             string line = LineOf(title, hasBegun: begun.Contains(title));
             if (!WebhookBody.Fits(string.Join('\n', lines.Append(line))))
@@ -87,7 +88,10 @@ public sealed class AlertLog
         }
 
         string[] told = due[..lines.Count];
-        return new(string.Join('\n', lines), [.. told.Intersect(begun)], [.. told.Except(begun)]) { IsNew = isNew };
+        return new(string.Join('\n', lines), [.. told.Intersect(begun)], [.. told.Except(begun)])
+        {
+            IsNew = !first.WasRefusedAlone,
+        };
     }
 
     /// <summary>The endpoint has accepted the message.</summary>
@@ -108,9 +112,11 @@ public sealed class AlertLog
     /// <summary>The endpoint has refused the message, perhaps for what one of its lines says.</summary>
     public void Refuse(AlertMessage message)
     {
-        foreach (string title in message.Begun.Concat(message.Ended))
+        string[] titles = [.. message.Begun, .. message.Ended];
+        foreach (string title in titles)
         {
             _entries[title].Refusals++;
+            _entries[title].WasRefusedAlone = titles.Length == 1;
         }
     }
 
@@ -204,6 +210,9 @@ public sealed class AlertLog
         /// <summary>How many posts with its line the server has refused.</summary>
         public int Refusals { get; set; }
 
+        /// <summary>Until then, another line of the same post may have been the reason.</summary>
+        public bool WasRefusedAlone { get; set; }
+
         /// <summary>How many polls have found something that is not posted yet.</summary>
         public int Polls { get; set; }
 
@@ -232,6 +241,7 @@ public sealed class AlertLog
             ToldAt = now;
             Polls = 0;
             Refusals = 0;
+            WasRefusedAlone = false;
         }
     }
 }
@@ -240,6 +250,6 @@ public sealed class AlertLog
 /// <param name="Ended">The titles of those whose end it tells.</param>
 public sealed record AlertMessage(string Text, string[] Begun, string[] Ended)
 {
-    /// <summary>The server has refused none of its lines before.</summary>
+    /// <summary>The server has refused none of its lines by itself.</summary>
     public bool IsNew { get; init; }
 }

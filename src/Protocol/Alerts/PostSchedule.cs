@@ -26,14 +26,17 @@ public sealed class PostSchedule
     private TimeSpan _notBefore;
     private int _failures;
 
-    /// <param name="isNew">The message has no refused line, so an objection to another does not delay it.</param>
+    /// <param name="isNew">No line of it was refused by itself, so an objection to another does not delay it.</param>
     public bool IsDue(TimeSpan now, bool isNew) =>
         now >= _notBefore || (isNew && _failure is { IsAboutContent: true, RetryAfter: null });
 
     public PostFailure? FailureAt(TimeSpan now) => now < _notBefore + s_memory ? _failure : null;
 
-    /// <summary>Whether another host should post instead. A Retry-After is meant for all hosts.</summary>
-    public bool HandsOver(TimeSpan now) => FailureAt(now) is { RetryAfter: null };
+    /// <summary>
+    /// Whether another host should post instead. A Retry-After is meant for all hosts, and so is an objection to the
+    /// content: the next host would not know which line to leave out.
+    /// </summary>
+    public bool HandsOver(TimeSpan now) => FailureAt(now) is { RetryAfter: null, IsAboutContent: false };
 
     /// <param name="failure">Null if the post was accepted.</param>
     public void Note(PostFailure? failure, TimeSpan now)

@@ -82,7 +82,7 @@ public sealed class WebhookTests : IAsyncLifetime
         await Restart($"echo 'meshnet.webhook = \"https://127.0.0.1:8443/{Secret}\"' >>/etc/meshnet/meshnet.conf");
 
         Task<string> refused = Receive(server, certificate);
-        (await host.MeshNet("webhook", "test")).Complains("check the server's certificate");
+        (await host.MeshNet("webhook", "test")).Complains("does not trust the server's certificate");
         Assert.DoesNotContain(Secret, await refused, StringComparison.Ordinal);
 
         await Restart($"echo '{certificate.ExportCertificatePem()}' >>/etc/ssl/certs/ca-certificates.crt");

@@ -27,6 +27,49 @@ public sealed class WebhookTests
         Assert.True(_schedule.IsDue(TimeSpan.FromSeconds(120), isNew: false));
     }
 
+    [Theory]
+    [InlineData(400, false)]
+    [InlineData(413, false)]
+    [InlineData(403, true)]
+    [InlineData(0, true)]
+    public void Another_host_takes_over_unless_the_server_objects_to_the_content(int status, bool handsOver)
+    {
+        _schedule.Note(new("refused", status), TimeSpan.Zero);
+
+        Assert.Equal(handsOver, _schedule.HandsOver(TimeSpan.Zero));
+    }
+
+    [Fact]
+    public void Lines_that_were_refused_together_with_a_bad_one_wait_for_no_pause()
+    {
+        Alert[] alerts = [new("a", "", "bad"), new("b", "", "bad too"), new("c", "", "good"), new("d", "", "good too")];
+        HashSet<string> none = [];
+        AlertEnds ends = new(AlertMesh.View(["a"]), AlertMesh.Members(["a"]), none, none);
+        AlertLog log = new();
+
+        // Three polls to begin, the last with the whole post, and then one for each line.
+        foreach (TimeSpan now in Enumerable.Range(0, 7).Select(poll => TimeSpan.FromSeconds(10 * poll)))
+        {
+            if (log.Poll(alerts, ends, now) is not { } message || !_schedule.IsDue(now, message.IsNew))
+            {
+                continue;
+            }
+
+            bool isRefused = message.Text.Contains("bad", StringComparison.Ordinal);
+            _schedule.Note(isRefused ? new("refused", 400) : null, now);
+            if (isRefused)
+            {
+                log.Refuse(message);
+            }
+            else
+            {
+                log.Confirm(message, now);
+            }
+        }
+
+        Assert.Equal(["c", "d"], log.Posted.Open);
+    }
+
     [Fact]
     public void A_wrong_password_is_tried_less_and_less_often()
     {
