@@ -61,8 +61,8 @@ public sealed class NftablesTableTests
     {
         using TestNamespace host = new("nft");
         NftablesTable table = new(Name, ["hits"], Body, host.Namespace);
-        var first = Only("ports", ["eth0", "eth1"]);
-        var second = Only("ports", ["eth1", "eth2"]);
+        Dictionary<string, ImmutableSortedSet<string>> first = Only("ports", ["eth0", "eth1"]);
+        Dictionary<string, ImmutableSortedSet<string>> second = Only("ports", ["eth1", "eth2"]);
         Assert.False(table.TryChange(first, first));
         Assert.False(table.TryChange(first, second));
 
