@@ -124,7 +124,7 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
     {
         _containers = containers;
         Count(_watchTimer.Follow(containers));
-        FindCountedNetworks();
+        AnnounceHistory();
     }
 
     private void FindCountedNetworks()
@@ -137,8 +137,12 @@ public sealed class ConnectionsActor : MatchingActor, IWithTimers, IBlocks
         ];
         Array.ForEach([.. _inbound.Keys.Except(counted.Select(one => one.Id))], gone => _inbound.Remove(gone));
         Array.ForEach(counted, network => _inbound.TryAdd(network.Id, new(_counters, _time, network)));
+        AnnounceHistory();
+    }
 
-        bool hasAny = counted.Length > 0 || _history.All.Count > 0 || _containers.All.Any(one => one.NeedsRules);
+    private void AnnounceHistory()
+    {
+        bool hasAny = _inbound.Count > 0 || _history.All.Count > 0 || _containers.All.Any(one => one.NeedsRules);
         string mode = _isDryRun ? DryRun : "true";
         string value = hasAny ? mode : "";
         if (_view is { } view && view.Nodes.ContainsKey(view.Self) && view.AttributeOf(view.Self, HasHistory) != value)

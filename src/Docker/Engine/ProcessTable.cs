@@ -7,33 +7,35 @@ namespace MeshNet.Docker.Engine;
 /// <param name="root">"/proc", or a substitute directory in tests.</param>
 public sealed partial class ProcessTable(string root = "/proc") : IProcessTable
 {
-    /// <summary>One process of each container, so that all are read only after a container has come or gone.</summary>
+    /// <summary>One process of each container, so that others are read only after a container has come or gone.</summary>
     private volatile Dictionary<string, ContainerProcess> _known = [];
 
     public IReadOnlySet<string> FindRunning(IReadOnlyCollection<string> containerIds)
     {
-        Dictionary<string, ContainerProcess> known = _known;
-        if (!containerIds.All(id => known.GetValueOrDefault(id) is { IsAlive: true }))
+        HashSet<string> wanted = [.. containerIds];
+        Dictionary<string, ContainerProcess> found =
+            _known.Where(one => wanted.Contains(one.Key) && one.Value.IsAlive).ToDictionary();
+        IEnumerable<string> processes = found.Count < wanted.Count ? NewestFirst() : [];
+        foreach (string process in processes.TakeWhile(_ => found.Count < wanted.Count))
         {
-            _known = known = Scan();
-        }
-
-        return containerIds.Where(known.ContainsKey).ToHashSet(StringComparer.Ordinal);
-    }
-
-    private Dictionary<string, ContainerProcess> Scan()
-    {
-        Dictionary<string, ContainerProcess> found = new(StringComparer.Ordinal);
-        foreach (string process in Directory.EnumerateDirectories(root).Where(path => Path.GetFileName(path).All(char.IsAsciiDigit)))
-        {
-            foreach (Match id in ContainerId().Matches(CgroupsOf(process)).Where(id => !found.ContainsKey(id.Value)))
+            IEnumerable<string> ids = ContainerId().Matches(CgroupsOf(process)).Select(match => match.Value);
+            foreach (string id in ids.Where(id => wanted.Contains(id) && !found.ContainsKey(id)))
             {
-                found[id.Value] = new(process, MountsOf(process));
+                found[id] = new(process, MountsOf(process));
             }
         }
 
-        return found;
+        _known = found;
+        return found.Keys.ToHashSet(StringComparer.Ordinal);
     }
+
+    /// <summary>The container that is sought has mostly just started.</summary>
+    private IEnumerable<string> NewestFirst() =>
+        from path in Directory.EnumerateDirectories(root)
+        let name = Path.GetFileName(path)
+        where name.All(char.IsAsciiDigit)
+        orderby int.Parse(name, CultureInfo.InvariantCulture) descending
+        select path;
 
     /// <returns>Null if the process has exited.</returns>
     private static string? MountsOf(string process)

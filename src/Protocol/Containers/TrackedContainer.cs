@@ -132,7 +132,7 @@ internal sealed class TrackedContainer(string key)
     /// <param name="awaited">The rules that it may have while its labels are not known.</param>
     public void Describe(RuleKinds awaited, EngineContainer? row, InspectedContainers inspected)
     {
-        Name = (IsAttached ? Endpoints[0].View.Title : row?.Name) ?? Name;
+        Name = (IsAttached ? Endpoints[0].Title : row?.Name) ?? Name;
         ContainerFacts facts = new(Id, Name, [.. Endpoints.Select(one => one.Facts)], Phase, awaited)
         {
             Access = _access,

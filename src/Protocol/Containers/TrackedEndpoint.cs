@@ -14,6 +14,9 @@ internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, Tr
 
     public EndpointView View => Facts.View;
 
+    /// <summary>That of <see cref="View"/>, which decodes it each time.</summary>
+    public string Title { get; private set; } = view.Title;
+
     public EndpointId Id => View.Id;
 
     public TrackedContainer Container { get; set; } = container;
@@ -40,6 +43,7 @@ internal sealed class TrackedEndpoint(NetworkView network, EndpointView view, Tr
     public void Follow(EndpointView now)
     {
         Facts = Facts with { View = now };
+        Title = now.Title;
         HasExited = now.HasExited;
         Told = null;
     }
