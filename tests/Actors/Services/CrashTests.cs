@@ -1,6 +1,7 @@
 using MeshNet.Actors.Ingress;
 using MeshNet.Actors.Services;
 using MeshNet.Actors.Tests.Docker;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Services;
 
 namespace MeshNet.Actors.Tests.Services;

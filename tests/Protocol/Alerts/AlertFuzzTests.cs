@@ -1,5 +1,6 @@
 using System.Text;
 using MeshNet.Protocol.Alerts;
+using MeshNet.Protocol.Containers;
 using MeshNet.Protocol.Services;
 using MeshNet.Testing;
 

@@ -1,6 +1,6 @@
-using MeshNet.Protocol.Containers;
+using MeshNet.Protocol.Services;
 
-namespace MeshNet.Protocol.Services;
+namespace MeshNet.Protocol.Containers;
 
 /// <summary>
 /// A container that has crashed several times in a row. Its host lists it in an attribute, because the next daemon
