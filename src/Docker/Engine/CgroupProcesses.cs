@@ -20,7 +20,7 @@ public sealed partial class CgroupProcesses
     private readonly CgroupProcessesOptions _options;
     private readonly TimeProvider _clock;
     private readonly string _ownNetwork;
-    private volatile string? _parent;
+    private volatile FoundGroup? _last;
 
     public CgroupProcesses(CgroupProcessesOptions options, TimeProvider clock)
     {
@@ -94,16 +94,11 @@ public sealed partial class CgroupProcesses
         Lines(Path.Combine(_options.ProcRoot, process.ToString(CultureInfo.InvariantCulture), "stat")) is [.., var line]
         && new ProcessStat(line).HasExecuted;
 
+    /// <summary>An engine names all of its containers' groups alike, such as "docker-ID.scope".</summary>
     private string? Guess(string containerId)
     {
-        if (_parent is not { } parent)
-        {
-            return null;
-        }
-
-        // The cgroupfs driver names the group after the container, the systemd driver creates a scope, and Podman uses its own prefix.
-        string[] names = [containerId, $"docker-{containerId}.scope", $"libpod-{containerId}", $"libpod-{containerId}.scope"];
-        return names.Select(name => Path.Combine(parent, name)).FirstOrDefault(Directory.Exists);
+        string? group = _last is var (path, id) ? path.Replace(id, containerId, StringComparison.Ordinal) : null;
+        return Directory.Exists(group) ? group : null;
     }
 
     /// <summary>Breadth first, since containers lie near the root; bounded, since a host may hold any number of groups.</summary>
@@ -117,7 +112,7 @@ public sealed partial class CgroupProcesses
             {
                 if (IsOf(containerId, Path.GetFileName(child)))
                 {
-                    _parent = group.Path;
+                    _last = new(child, containerId);
                     return child;
                 }
                 if (group.Depth < _options.DepthMax && MayHoldContainers(child))
@@ -134,7 +129,9 @@ public sealed partial class CgroupProcesses
     /// engine itself runs in, and the first match identifies it.
     /// </summary>
     private bool MayHoldContainers(string group) =>
-        _parent is not { } parent || parent.StartsWith(group, StringComparison.Ordinal) || !ContainerId().IsMatch(Path.GetFileName(group));
+        Path.GetDirectoryName(_last?.Path) is not { } parent
+        || parent.StartsWith(group, StringComparison.Ordinal)
+        || !ContainerId().IsMatch(Path.GetFileName(group));
 
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex ContainerId();
@@ -213,4 +210,6 @@ public sealed partial class CgroupProcesses
             return [];
         }
     }
+
+    private sealed record FoundGroup(string Path, string ContainerId);
 }

@@ -356,9 +356,15 @@ public sealed class ContainerTracker
         EngineDns dns = _inventory.Follow(_inspected, _containers.View!);
         foreach (EndpointSandbox saved in _sandboxes.Values)
         {
-            _sandboxes = _containers.Find(saved.Endpoint)?.NetworkId == saved.Network
-                ? _sandboxes.SetItem(saved.Endpoint, saved.With(dns.ByEndpoint.GetValueOrDefault(saved.Endpoint)))
-                : _sandboxes.Remove(saved.Endpoint);
+            EndpointSandbox current = saved.With(dns.ByEndpoint.GetValueOrDefault(saved.Endpoint));
+            if (_containers.Find(saved.Endpoint)?.NetworkId != saved.Network)
+            {
+                _sandboxes = _sandboxes.Remove(saved.Endpoint);
+            }
+            else if (current != saved)
+            {
+                _sandboxes = _sandboxes.SetItem(saved.Endpoint, current);
+            }
         }
 
         yield return new TrackerStep.Save(new(_labels.Stored, _sandboxes));
